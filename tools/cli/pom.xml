@@ -16,6 +16,7 @@
 
   <properties>
     <picocli.version>4.7.7</picocli.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <!-- ZooKeeper's classes carry annotations of a library that they do not bring. -->
     <lint>all,-classfile</lint>
   </properties>
@@ -51,6 +52,11 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <version>${jackson3.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>${snakeyaml.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

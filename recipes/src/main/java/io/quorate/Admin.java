@@ -303,11 +303,11 @@ public final class Admin {
     }
 
     /**
-     * Watches the contents of all published configurations by their names.
+     * Watches which configurations exist, by their names.
      *
      * @throws SessionClosedException if the client is closed
      */
-    public Watcher<SortedMap<String, ConfigPublisher.Content>> watchConfigs() {
+    public Watcher<SortedMap<String, ConfigPublisher.Overview>> watchConfigs() {
         return ConfigPublisher.watchAll(context);
     }
 
@@ -422,7 +422,8 @@ public final class Admin {
                 DistributedSemaphore.ROOT,
                 LeaderElection.ROOT,
                 Membership.ROOT,
-                ScheduledJob.QUEUES);
+                ScheduledJob.QUEUES,
+                ConfigPublisher.INSTANCES);
         Backups.Recipes recipes = new Backups.Recipes(
                 queueRoots, entry -> StoredTask.portableValue(entry).or(() -> PortableConfig.portableValue(entry)));
         return new Backups(context, requests.backend(), requests.sessionOptions(), recipes);

@@ -258,8 +258,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * Watches a configuration, from now on until the watcher or the client is closed. Does not wait: the first snapshot
      * arrives later, see {@link ConfigWatcher#await(Duration)}. {@link ConfigWatcher#builder} has further settings.
      *
-     * @param name one or more key segments, such as {@code shop/orders}: the configuration is the subtree at
-     *     {@code /config/shop~/orders}, which contains no other configuration
+     * @param name one or more key segments, such as {@code shop/orders}
      * @param type the record that the keys are {@linkplain io.quorate.config.ConfigCodec#ofRecord decoded} to
      * @throws SessionClosedException if this client is closed
      */

@@ -71,6 +71,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         this.status = new EnsembleStatus(config);
         this.host = new Host(
                 "ensemble",
+                config.address(),
                 config,
                 config.ids(),
                 true,

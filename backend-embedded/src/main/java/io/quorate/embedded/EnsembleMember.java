@@ -100,6 +100,7 @@ public final class EnsembleMember implements AutoCloseable {
                 new DirectoryDisks(config.directory()), config.members().size(), cluster, () -> supervisor.beginsAsNew);
         this.host = new Host(
                 "member-" + id,
+                config.address(),
                 config.common(),
                 List.of(id),
                 false,

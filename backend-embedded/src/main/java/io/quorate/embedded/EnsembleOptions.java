@@ -81,6 +81,13 @@ public final class EnsembleOptions {
         return ids;
     }
 
+    /** Returns the address of the ensemble's clients. All ensembles in memory have the same. */
+    String address() {
+        return directory.isEmpty()
+                ? "embedded:"
+                : "embedded:" + directory.get().toAbsolutePath().normalize();
+    }
+
     /** Returns the value of {@link Builder#directory}. */
     public Optional<Path> directory() {
         return directory;

@@ -85,6 +85,7 @@ final class Host implements ServedEnsemble {
 
     private final Logger log;
     private final String name;
+    private final String address;
     private final EnsembleOptions options;
     private final long tickNanos;
     private final @Nullable EnsembleDirectory directory;
@@ -113,6 +114,7 @@ final class Host implements ServedEnsemble {
      * Creates a host whose members are stopped.
      *
      * @param name the name of its thread after {@code quorate-}
+     * @param address the {@linkplain EmbeddedBackend#address() address} of its clients
      * @param ids the members that live in this process, at least one
      * @param isWhole whether all members live in this process, now and later
      * @param directory keeps the data of the members; {@code null} if they keep it in memory
@@ -121,6 +123,7 @@ final class Host implements ServedEnsemble {
      */
     Host(
             String name,
+            String address,
             EnsembleOptions options,
             List<Integer> ids,
             boolean isWhole,
@@ -131,6 +134,7 @@ final class Host implements ServedEnsemble {
             Supervisor supervisor) {
         this.log = environment.loggers().getLogger(Host.class.getName());
         this.name = name;
+        this.address = address;
         this.options = options;
         this.isWhole = isWhole;
         this.directory = directory;
@@ -522,7 +526,7 @@ final class Host implements ServedEnsemble {
      */
     EmbeddedBackend newClient(Supplier<CompletableFuture<@Nullable QuorateException>> start, Runnable close) {
         checkOpen();
-        EmbeddedBackend client = new EmbeddedBackend(frontEnd, supervisor::describe, start, ended -> {
+        EmbeddedBackend client = new EmbeddedBackend(frontEnd, address, supervisor::describe, start, ended -> {
             clients.remove(ended);
             close.run();
         });

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -218,6 +219,12 @@ public final class MemberOptions {
     /** Returns the options that an ensemble in one process has, too. */
     EnsembleOptions common() {
         return common;
+    }
+
+    /** Returns the address of the member's clients. The name alone is not enough: staging often has the same. */
+    String address() {
+        String hosts = pattern.isPresent() ? pattern.get().text() : String.join(",", new TreeSet<>(members.values()));
+        return "cluster " + cluster + " at " + hosts;
     }
 
     /** Returns whether the members can begin a cluster. Other ids arise only when members are added or removed. */

@@ -51,6 +51,20 @@ final class EmbeddedUriTest {
         }
     }
 
+    @Test
+    void addressNamesOnlyTheDirectory() {
+        assertThat(addressOf("embedded:/var/lib/staging/../app?members=3"))
+                .isEqualTo(addressOf("embedded:/var/lib/app"))
+                .isNotEqualTo(addressOf("embedded:/var/lib/staging"))
+                .isNotEqualTo(addressOf("embedded:?members=1"));
+    }
+
+    private static String addressOf(String uri) {
+        try (Backend backend = new EmbeddedBackendProvider().create(URI.create(uri))) {
+            return backend.address();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
         "embedded:/var/lib/app, /var/lib/app, 1",

@@ -59,6 +59,23 @@ class MemberOptionsTest {
                 .hasMessageContainingAll(parts);
     }
 
+    @Test
+    void addressNamesTheClusterAndItsMembers() throws IOException {
+        String swapped = COMPLETE.replace("1 = one", "1 = two").replace("2 = two", "2 = one");
+
+        assertThat(addressOf(COMPLETE))
+                .isEqualTo("cluster orders at [2001:db8::3]:7101,one.example:7101,two.example:7101")
+                .isEqualTo(addressOf(swapped.replace("member = 2", "member = 1")))
+                .isNotEqualTo(addressOf(COMPLETE.replace("orders", "staging")))
+                .isNotEqualTo(addressOf(COMPLETE.replace(".example", ".staging")));
+    }
+
+    private String addressOf(String text) throws IOException {
+        try (EnsembleMember member = EnsembleMember.of(load(text))) {
+            return member.backend().address();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void filesMayBeginWithAByteOrderMark(Charset charset) throws IOException {

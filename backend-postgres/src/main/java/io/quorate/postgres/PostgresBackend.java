@@ -42,12 +42,13 @@ public final class PostgresBackend implements Backend {
             Duration.ofMillis(500),
             Duration.ofMinutes(1));
 
+    private final Database database;
     private final Backend exchanges;
     private final Notifications notifications;
     private final OperatorQueries operator;
 
     private PostgresBackend(DataSource dataSource, PostgresOptions options) {
-        Database database = new Database(dataSource, options, Ticker.system());
+        this.database = new Database(dataSource, options, Ticker.system());
         this.notifications = new Notifications(database);
         this.operator = new OperatorQueries(database);
         // A field and no superclass, because ExchangeBackend is not part of the stable API.
@@ -84,6 +85,16 @@ public final class PostgresBackend implements Backend {
     @ForAuthors
     public Capabilities capabilities() {
         return exchanges.capabilities();
+    }
+
+    /**
+     * Returns the servers, the database and the schema. It takes them from the JDBC URL of the data source, or of the
+     * one that it wraps. If no usual getter returns a URL, it logs a warning and returns only the schema.
+     */
+    @Override
+    @ForAuthors
+    public String address() {
+        return DatabaseAddress.of(database.dataSource(), database.options().schema());
     }
 
     /**

@@ -33,7 +33,7 @@ final class PostgresUri {
     private static final Pattern SERVER = Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9._-]+)(?::([0-9]{1,5}))?");
     private static final Set<String> SSL_MODES =
             Set.of("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
-    private static final int DEFAULT_PORT = 5432;
+    static final int DEFAULT_PORT = 5432;
     private static final String PASSWORD_ADVICE = "a password is refused, because URIs are logged;"
             + " set PGPASSWORD, use a .pgpass file, or name a file with the parameter passwordFile";
 

@@ -1,6 +1,7 @@
 package io.quorate.remote;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.primitives.Ints;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -85,6 +86,12 @@ final class Connection {
      */
     private static String reconnectable(String connectString) {
         return connectString.contains(",") ? connectString : connectString + "," + connectString;
+    }
+
+    /** Returns the connect string that a new session would use. */
+    static String connectString(ZooKeeperOptions config) {
+        // An ensemble provider of the user's may know no servers before it has started.
+        return requireNonNullElse(builder(config).getEnsembleProvider().getConnectionString(), config.connectString());
     }
 
     /** Returns the settings of ZooKeeper's client, such as those for TLS, for requests outside a session. */

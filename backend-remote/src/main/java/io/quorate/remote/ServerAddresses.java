@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Reads the servers of a connect string.
@@ -61,6 +62,19 @@ final class ServerAddresses {
                             + connectString);
         }
         return withPorts;
+    }
+
+    /** Sorts the servers of any connect string, and adds their ports. It keeps a chroot, and refuses nothing. */
+    static String canonical(String connectString) {
+        int chroot = (connectString + "/").indexOf('/');
+        return Splitter.on(',')
+                .trimResults()
+                .omitEmptyStrings()
+                .splitToStream(connectString.substring(0, chroot).toLowerCase(Locale.ROOT))
+                .map(server -> server.matches(".*:[0-9]+") ? server : server + ":" + DEFAULT_PORT)
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(",", "", connectString.substring(chroot)));
     }
 
     private static HostAndPort server(String text) {

@@ -85,6 +85,14 @@ public final class ZooKeeperBackend implements Backend {
         return capabilities;
     }
 
+    /** Returns the servers and the namespace. The servers and the chroot of a Curator builder take precedence. */
+    @Override
+    @ForAuthors
+    public String address() {
+        return "zookeeper://" + ServerAddresses.canonical(Connection.connectString(config)) + "?namespace="
+                + config.namespace();
+    }
+
     /**
      * {@inheritDoc}
      *

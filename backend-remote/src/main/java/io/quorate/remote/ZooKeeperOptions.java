@@ -424,8 +424,8 @@ public final class ZooKeeperOptions {
         /**
          * Sets the source of the builder of each session's Curator client. Choose connection, ensemble, authentication
          * and thread factory there. The adapter sets what it relies on afterwards: timeouts, retry policy, no read-only
-         * mode, no ensemble tracker. For the questions about the status of the servers, it takes the
-         * {@code ZKClientConfig} of one more builder.
+         * mode, no ensemble tracker. It takes further builders for the {@code ZKClientConfig} with which it asks for
+         * the status of the servers, and for the connect string in {@link ZooKeeperBackend#address()}.
          */
         public Builder curator(Supplier<CuratorFrameworkFactory.Builder> value) {
             this.curator = value;

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +54,39 @@ class ZooKeeperBackendProviderTest {
             assertThat(backend).isInstanceOf(ZooKeeperBackend.class);
         }
         assertThat(config("zookeeper://" + servers + "/shop").connectString()).startsWith(servers);
+    }
+
+    @Test
+    void stagingAndProductionHaveDifferentAddresses() {
+        assertThat(Stream.of("production/shop", "staging/shop", "production:2182/shop", "production/staging")
+                        .map(rest -> addressOf(config("zookeeper://" + rest))))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void addressIgnoresOrderOfHostsCredentialsAndTuning() {
+        ZooKeeperOptions other = config("zookeeper://Two,one/shop?connectionTimeout=1s").toBuilder()
+                .authentication(new ZooKeeperOptions.Authentication.Digest("ana", ZooKeeperOptions.Secret.of("word")))
+                .build();
+
+        assertThat(addressOf(other))
+                .isEqualTo(addressOf(config("zookeeper://one:2181,two:2181/shop")))
+                .isEqualTo("zookeeper://one:2181,two:2181?namespace=/shop");
+    }
+
+    @Test
+    void addressNamesServersAndChrootOfTheCuratorBuilder() {
+        ZooKeeperOptions options = config("zookeeper://unused/shop").toBuilder()
+                .curator(() -> CuratorFrameworkFactory.builder().connectString("two:1,one/Staging"))
+                .build();
+
+        assertThat(addressOf(options)).isEqualTo("zookeeper://one:2181,two:1/Staging?namespace=/shop");
+    }
+
+    private static String addressOf(ZooKeeperOptions options) {
+        try (Backend backend = ZooKeeperBackend.create(options)) {
+            return backend.address();
+        }
     }
 
     @Test

@@ -166,20 +166,20 @@ public class ZooKeeperFixture extends RealTimeFixture {
             throw new UncheckedIOException(e);
         }
         links.add(link);
-        return CuratorFrameworkFactory.builder()
-                .connectString(link.connectString())
-                .zookeeperFactory(new DefaultZookeeperFactory() {
-                    @Override
-                    public ZooKeeper newZooKeeper(
-                            String connectString, int timeout, Watcher watcher, boolean readOnly, ZKClientConfig config)
-                            throws Exception {
-                        PromptServerList list =
-                                new PromptServerList(new ConnectStringParser(connectString).getServerAddresses());
-                        ZooKeeper made = new ZooKeeper(connectString, timeout, watcher, readOnly, list, config);
-                        link.handle = made;
-                        return made;
-                    }
-                });
+        // The builder does not name the proxies, because the address of the backend must not change.
+        return CuratorFrameworkFactory.builder().zookeeperFactory(new DefaultZookeeperFactory() {
+            @Override
+            public ZooKeeper newZooKeeper(
+                    String direct, int timeout, Watcher watcher, boolean readOnly, ZKClientConfig config)
+                    throws Exception {
+                String connectString = link.connectString();
+                PromptServerList list =
+                        new PromptServerList(new ConnectStringParser(connectString).getServerAddresses());
+                ZooKeeper made = new ZooKeeper(connectString, timeout, watcher, readOnly, list, config);
+                link.handle = made;
+                return made;
+            }
+        });
     }
 
     private Link link(Session session) {

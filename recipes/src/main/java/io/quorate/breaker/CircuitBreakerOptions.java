@@ -157,11 +157,6 @@ public final class CircuitBreakerOptions {
         public CircuitBreakerOptions decode(ConfigEntries entries) {
             return base.toBuilder().read(entries).build();
         }
-
-        @Override
-        public String canonicalKey(String key) {
-            return TextOptions.CODEC.canonicalKey(key);
-        }
     }
 
     private static void checkCount(List<String> problems, String name, int value, int min, int max) {

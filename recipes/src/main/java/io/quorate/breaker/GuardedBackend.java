@@ -102,6 +102,11 @@ public final class GuardedBackend implements Backend {
     }
 
     @Override
+    public String address() {
+        return backend.address();
+    }
+
+    @Override
     public CompletableFuture<BackendView> describe() {
         return backend.describe();
     }

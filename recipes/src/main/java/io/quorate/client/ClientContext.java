@@ -69,6 +69,12 @@ final class ClientContext implements RecipeContext {
     }
 
     @Override
+    public String backendAddress() {
+        return "namespace " + sessions.options().namespace() + " of '"
+                + sessions.backend().address() + "'";
+    }
+
+    @Override
     public Duration operationTimeout() {
         return services.operationTimeout();
     }

@@ -1,69 +1,112 @@
 package io.quorate.config;
 
 import io.quorate.Bytes;
+import io.quorate.config.ConfigPublisher.Difference;
+import io.quorate.config.ConfigPublisher.Status.Instance;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * The answers to a check, and the rules that decide whether the candidate is published.
  *
- * @param silent the owner names of the instances that did not answer
- * @param ignoredKeys the keys that an instance ignored before the check
+ * @param silent the instances that did not answer
  */
-record Answers(List<AnswerEntry> entries, List<String> silent, Set<String> ignoredKeys) {
+record Answers(List<Reply> replies, List<Instance> silent) {
 
-    /** Applies the rules to an update. */
-    ConfigCheck decide(ConfigUpdate update, Publish.Draft draft) {
-        List<ConfigCheck.Answer> answers =
-                entries.stream().map(AnswerEntry::answer).toList();
-        Map<String, Set<String>> ownersByReason = new LinkedHashMap<>();
+    /**
+     * The answer of one instance.
+     *
+     * @param instance its status at the time of the answer
+     * @param plainKeys the keys of the candidate that it reads as plain values
+     * @param secretKeys the keys that it reads as secrets
+     */
+    record Reply(Instance instance, ConfigCheck.Answer answer, Set<String> plainKeys, Set<String> secretKeys) {}
+
+    /**
+     * Applies the rules to an update.
+     *
+     * @param base the entries that the update changes: the published ones, or those of a rollback or a promotion
+     * @param conflict why a running canary stands in the way
+     */
+    ConfigCheck decide(ConfigUpdate update, ConfigEntries base, Difference difference, Optional<String> conflict) {
+        ConfigEntries after = difference.to().entries();
+        List<ConfigCheck.Answer> answers = replies.stream().map(Reply::answer).toList();
+        Map<String, Boolean> isTypo = new HashMap<>();
+        Map<String, List<String>> ownersByReason = new LinkedHashMap<>();
         for (ConfigCheck.Answer answer : answers) {
             Stream<String> mistyped = answer.unknownKeys().entrySet().stream()
-                    .filter(key -> isNew(key.getKey(), draft) && !covers(update.laterKeys(), key.getKey()))
-                    .filter(key -> answers.stream()
-                            .allMatch(other -> covers(other.unknownKeys().keySet(), key.getKey())))
-                    .map(key -> key.getKey() + ": " + key.getValue());
-            Stream.concat(answer.refusal().stream(), mistyped)
+                    .filter(unknown -> isTypo.computeIfAbsent(
+                            unknown.getKey(),
+                            key -> isNew(key, base, after) && !covers(update.laterKeys(), key) && isUnknownToAll(key)))
+                    .map(unknown -> unknown.getKey() + ": " + unknown.getValue());
+            Stream<String> untried = answer.restartKeys().stream()
+                    .filter(key -> !update.rollout().isEmpty() && !isWaitingForRestart(key, base, after))
+                    .map(key -> key + ": only a restart applies it, so a rollout cannot try it; publish it apart");
+            Stream.of(answer.refusal().stream(), mistyped, untried)
+                    .flatMap(Function.identity())
                     .forEach(reason -> ownersByReason
-                            .computeIfAbsent(reason, any -> new TreeSet<>())
+                            .computeIfAbsent(reason, any -> new ArrayList<>())
                             .add(answer.owner()));
         }
-        List<String> reasons = new ArrayList<>();
+        List<String> reasons = new ArrayList<>(conflict.stream().toList());
         ownersByReason.forEach((reason, owners) -> reasons.add(String.join(", ", owners) + ": " + reason));
         if (update.requiresAnswer() && answers.isEmpty() && !silent.isEmpty()) {
             reasons.add("no instance has checked it in time");
         }
-        ConfigPublisher.Content candidate = new ConfigPublisher.Content(0, draft.after());
         return new ConfigCheck(
-                new ConfigPublisher.Difference(draft.before(), candidate), answers, silent, reasons, plainKeys());
+                difference, answers, silent.stream().map(Instance::owner).toList(), reasons, plainKeys());
+    }
+
+    /** Returns the instances that have answered. */
+    List<Instance> answering() {
+        return replies.stream().map(Reply::instance).toList();
     }
 
     /** Returns whether the update brings a key. One that was published before must not stop later updates. */
-    private boolean isNew(String key, Publish.Draft draft) {
-        Bytes value = draft.after().asMap().get(key);
-        boolean isPathInDocument = value == null;
-        return isPathInDocument
-                ? !ignoredKeys.contains(key) && !draft.after().equals(draft.base())
-                : !Objects.equals(value, draft.base().asMap().get(key));
+    private boolean isNew(String key, ConfigEntries base, ConfigEntries after) {
+        Bytes value = after.asMap().get(key);
+        if (value == null) {
+            // The key is a path within a document.
+            return !after.equals(base)
+                    && answering().stream()
+                            .noneMatch(instance -> instance.ignoredKeys().contains(key));
+        }
+        return !Objects.equals(value, base.asMap().get(key));
+    }
+
+    private boolean isUnknownToAll(String key) {
+        return replies.stream()
+                .allMatch(reply -> covers(reply.answer().unknownKeys().keySet(), key));
+    }
+
+    /** An earlier publish may have left such a key, which must not stop later rollouts. */
+    private boolean isWaitingForRestart(String key, ConfigEntries base, ConfigEntries after) {
+        return Objects.equals(base.asMap().get(key), after.asMap().get(key))
+                && answering().stream()
+                        .anyMatch(instance -> instance.restartKeys().contains(key));
     }
 
     /** Returns whether one of some keys is a key, or lies above it. */
     private static boolean covers(Set<String> keys, String key) {
-        String path = key.replace('.', '/') + "/";
-        return keys.contains(key) || keys.stream().anyMatch(other -> path.startsWith(other.replace('.', '/') + "/"));
+        List<String> path = KeyTree.segments(key);
+        return keys.contains(key)
+                || keys.stream().map(KeyTree::segments).anyMatch(other -> Collections.indexOfSubList(path, other) == 0);
     }
 
     private Set<String> plainKeys() {
         Set<String> plain = new HashSet<>();
-        entries.forEach(entry -> plain.addAll(entry.plainKeys()));
-        entries.forEach(entry -> plain.removeAll(entry.secretKeys()));
+        replies.forEach(reply -> plain.addAll(reply.plainKeys()));
+        replies.forEach(reply -> plain.removeAll(reply.secretKeys()));
         return plain;
     }
 }

@@ -1,23 +1,31 @@
 package io.quorate.config;
 
+import io.quorate.SessionId;
+import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.internal.Printable;
 import java.util.Comparator;
 import java.util.List;
 
-/** Chooses the instances of a canary. */
+/** Chooses the instances of a canary. An instance is a session, because several may have the same name. */
 sealed interface CanaryTarget {
 
+    /** Returns whether an instance may be chosen, and must therefore check the canary. */
+    default boolean considers(Instance instance) {
+        return true;
+    }
+
     /**
-     * Returns the owner names of the chosen instances; at least one.
+     * Returns the chosen sessions; at least one.
      *
-     * @param running the names of the running instances, in order
-     * @param before the names that the running canary has, if there is one
+     * @param running the instances to choose from
+     * @param before the sessions that have this canary already
      * @throws InvalidConfigException if the instances are not running
      */
-    List<String> choose(List<String> running, List<String> before);
+    List<SessionId> choose(List<Instance> running, List<SessionId> before);
 
-    /** Instances by their names. */
+    /** Instances by their owner names or sessions. */
     record Named(List<String> names) implements CanaryTarget {
+
         public Named {
             if (names.isEmpty()) {
                 throw new IllegalArgumentException("a canary needs at least one instance");
@@ -26,35 +34,63 @@ sealed interface CanaryTarget {
         }
 
         @Override
-        public List<String> choose(List<String> running, List<String> before) {
-            List<String> absent =
-                    names.stream().filter(name -> !running.contains(name)).toList();
-            if (!absent.isEmpty()) {
+        public boolean considers(Instance instance) {
+            return names.stream().anyMatch(name -> matches(name, instance));
+        }
+
+        @Override
+        public List<SessionId> choose(List<Instance> running, List<SessionId> before) {
+            return names.stream().map(name -> find(name, running)).distinct().toList();
+        }
+
+        private static SessionId find(String name, List<Instance> running) {
+            List<SessionId> sessions = running.stream()
+                    .filter(instance -> matches(name, instance))
+                    .map(Instance::session)
+                    .distinct()
+                    .toList();
+            if (sessions.size() > 1) {
                 throw new InvalidConfigException(
-                        "the canary is for " + absent + ", but the running instances are " + running);
+                        sessions.size() + " instances are called " + name + "; name one of the sessions " + sessions);
             }
-            return names;
+            return sessions.stream()
+                    .findFirst()
+                    .orElseThrow(() -> new InvalidConfigException("the canary is for " + name
+                            + ", but the running instances are "
+                            + running.stream().map(Instance::owner).sorted().toList()));
+        }
+
+        private static boolean matches(String name, Instance instance) {
+            return name.equals(instance.owner())
+                    || name.equals(instance.session().toString());
         }
     }
 
-    /** A share of the instances. A canary that grows keeps its instances. */
-    record Share(int percent) implements CanaryTarget {
+    /** A number of instances, or a percentage that is rounded up. The canary keeps the instances that it has. */
+    record Share(int amount, boolean isPercent) implements CanaryTarget {
+
         public Share {
-            if (percent < 1 || percent > 100) {
-                throw new IllegalArgumentException(
-                        "the share of a canary must be between 1 and 100 percent, but is " + percent);
+            if (amount < 1 || (isPercent && amount > 100)) {
+                throw new IllegalArgumentException("a canary needs at least 1 instance, or between 1 and 100 percent,"
+                        + " but this one has " + amount + (isPercent ? " percent" : ""));
             }
         }
 
         @Override
-        public List<String> choose(List<String> running, List<String> before) {
-            if (running.isEmpty()) {
+        public List<SessionId> choose(List<Instance> running, List<SessionId> before) {
+            List<SessionId> sessions = running.stream()
+                    .sorted(Comparator.comparing((Instance instance) -> !before.contains(instance.session()))
+                            .thenComparing(Instance::owner))
+                    .map(Instance::session)
+                    .distinct()
+                    .toList();
+            if (sessions.isEmpty()) {
                 throw new InvalidConfigException("no instance is running that could receive the canary; start one");
             }
-            return running.stream()
-                    .sorted(Comparator.comparing(name -> !before.contains(name)))
-                    .limit((running.size() * (long) percent + 99) / 100)
-                    .sorted()
+            long wanted = isPercent ? (sessions.size() * (long) amount + 99) / 100 : amount;
+            return sessions.stream()
+                    .limit(Math.max(
+                            wanted, sessions.stream().filter(before::contains).count()))
                     .toList();
         }
     }

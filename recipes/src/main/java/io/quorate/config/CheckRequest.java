@@ -1,20 +1,15 @@
 package io.quorate.config;
 
-import static java.util.Objects.requireNonNull;
-
+import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
-import io.quorate.CommitResult;
-import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.recipe.Failures;
-import io.quorate.recipe.Projection;
-import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.SerialExecutor;
 import io.quorate.recipe.Timer;
-import io.quorate.spi.Listing;
 import io.quorate.spi.Session;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
@@ -22,104 +17,70 @@ import io.quorate.spi.WatchListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the running instances to check one candidate: writes it into entries that the session owns, waits until each
+ * Asks the running instances to check one candidate: writes it into an entry that the session owns, waits until each
  * instance has answered or is gone, and removes it. Confined to its own serial executor.
  */
 final class CheckRequest implements WatchListener {
 
-    /** Numbers the candidates of one client. */
-    private static final class Ids {
-        private final AtomicLong last = new AtomicLong();
-    }
-
+    private final ConfigStore store;
     private final Session session;
-    private final ConfigKeys keys;
     private final ConfigEntries candidate;
-    private final Predicate<String> isAsked;
     private final Set<Key> silent;
-    private final String id;
     private final Executor executor = new SerialExecutor("the check of a configuration", Runnable::run);
-    private final Projection<SortedMap<Key, Entry>> projection = Projection.entries();
     private final CompletableFuture<Answers> result = new CompletableFuture<>();
-    private final List<Key> written = new ArrayList<>();
 
-    /** The instances by the keys of their status entries. */
+    /** The instances by the keys of their tickets. */
     private final Map<Key, Instance> waiting = new TreeMap<>();
 
-    private final List<AnswerEntry> answers = new ArrayList<>();
-    private final Set<String> ignoredKeys = new HashSet<>();
+    private final List<Answers.Reply> replies = new ArrayList<>();
+
+    /** The revision at which the candidate was written, which no other candidate has. */
+    private long id;
 
     /**
      * Prepares a request.
      *
-     * @param isAsked tests the owner name of an instance
-     * @param silent the status entries of instances that the request need not wait for. It adds those that stay silent
+     * @param silent the tickets of instances that the request need not wait for. It adds those that stay silent
      */
-    CheckRequest(
-            RecipeContext context,
-            Session session,
-            ConfigKeys keys,
-            ConfigEntries candidate,
-            Predicate<String> isAsked,
-            Set<Key> silent) {
-        this.session = session;
-        this.keys = keys;
+    CheckRequest(ConfigStore store, ConfigEntries candidate, List<InstanceEntry> asked, Set<Key> silent) {
+        this.store = store;
+        this.session = store.session();
         this.candidate = candidate;
-        this.isAsked = isAsked;
         this.silent = silent;
-        this.id = session.id() + "-"
-                + context.shared(Ids.class, client -> new Ids()).last.incrementAndGet();
+        asked.forEach(entry -> waiting.put(entry.key(), entry.instance()));
     }
 
-    /** Sends the request to the instances in a listing of status entries. The timeout begins once it is written. */
-    CompletableFuture<Answers> send(Listing statuses, Duration timeout) {
-        for (Entry status : statuses.entries()) {
-            StatusEntry.parse(status)
-                    .filter(instance -> isAsked.test(instance.owner()))
-                    .ifPresent(instance -> {
-                        waiting.put(status.key(), instance);
-                        ignoredKeys.addAll(instance.ignoredKeys());
-                    });
-        }
+    /** Sends the request. The timeout begins once it is written. Cancelling the result removes the candidate. */
+    CompletableFuture<Answers> send(Duration timeout) {
         if (waiting.isEmpty()) {
             finish();
             return result;
         }
-        CompletableFuture<?> sent = CompletableFuture.completedFuture(true);
-        for (Map.Entry<Key, Bytes> part : CandidateEntries.split(
-                        keys.candidates(), id, candidate, session.capabilities())
-                .entrySet()) {
-            sent = sent.thenComposeAsync(before -> write(part.getKey(), part.getValue()), executor);
-        }
-        return sent.thenComposeAsync(all -> collect(timeout), executor)
-                .whenCompleteAsync((collected, failure) -> remove(), executor);
+        Key key = store.newKey(ConfigTree.CANDIDATE);
+        Bytes value = new StoredRevision(0, "", "", candidate).format();
+        session.commit(Commit.builder().createOwned(key, value).build())
+                .thenAcceptAsync(written -> collect(written.revision(), timeout), executor)
+                .exceptionally(this::fail);
+        result.whenComplete((answers, failure) -> store.release(key));
+        return result;
     }
 
-    private CompletableFuture<CommitResult> write(Key key, Bytes value) {
-        written.add(key);
-        return session.commit(Commit.builder().createOwned(key, value).build());
-    }
-
-    private CompletableFuture<Answers> collect(Duration timeout) {
-        Watch watch = session.watch(keys.status(), Watch.Scope.SUBTREE, this);
+    private void collect(long candidateId, Duration timeout) {
+        id = candidateId;
+        Watch watch = session.watch(store.keys().instances(), Watch.Scope.SUBTREE, this);
         Timer timer = new Timer(session, executor);
         timer.set(timeout, this::onTimeout);
-        return result.whenCompleteAsync(
-                (collected, failure) -> {
+        result.whenCompleteAsync(
+                (answers, failure) -> {
                     timer.cancel();
                     watch.close();
                 },
@@ -128,23 +89,36 @@ final class CheckRequest implements WatchListener {
 
     /** Reads again, so that a publisher that was disconnected or paused does not miss a refusal. */
     private void onTimeout() {
-        session.snapshot(keys.status())
-                .whenCompleteAsync(
-                        (snapshot, failure) -> {
-                            if (failure == null) {
-                                read(snapshot.entries().stream().collect(Collectors.toMap(Entry::key, entry -> entry)));
-                                finish();
-                            } else {
-                                result.completeExceptionally(failure);
-                            }
+        store.instances()
+                .thenAcceptAsync(
+                        instances -> {
+                            waiting.keySet()
+                                    .retainAll(instances.stream()
+                                            .map(InstanceEntry::key)
+                                            .toList());
+                            instances.forEach(this::read);
+                            finish();
                         },
-                        executor);
+                        executor)
+                .exceptionally(this::fail);
     }
 
     @Override
     public void onBatch(WatchBatch batch) {
         executor.execute(() -> {
-            read(projection.apply(batch));
+            if (batch.initial()) {
+                waiting.keySet()
+                        .retainAll(batch.changes().stream()
+                                .map(WatchBatch.Change::key)
+                                .toList());
+            }
+            for (WatchBatch.Change change : batch.changes()) {
+                if (change instanceof WatchBatch.Change.Put put) {
+                    InstanceEntry.parse(put.entry()).ifPresent(this::read);
+                } else {
+                    waiting.remove(change.key());
+                }
+            }
             if (silent.containsAll(waiting.keySet())) {
                 finish();
             }
@@ -153,36 +127,36 @@ final class CheckRequest implements WatchListener {
 
     @Override
     public void onEnd(QuorateException cause) {
-        result.completeExceptionally(cause);
+        fail(cause);
     }
 
-    private void read(Map<Key, Entry> entries) {
-        for (Key status : List.copyOf(waiting.keySet())) {
-            String owner = requireNonNull(waiting.get(status)).owner();
-            Optional<AnswerEntry> answer = Optional.ofNullable(
-                            entries.get(keys.status().child(status.name() + AnswerEntry.suffix(id))))
-                    .flatMap(entry -> AnswerEntry.parse(entry, owner, candidate));
-            answer.ifPresent(answers::add);
-            if (answer.isPresent() || !entries.containsKey(status)) {
-                waiting.remove(status);
-            }
+    private void read(InstanceEntry entry) {
+        if (waiting.containsKey(entry.key())) {
+            entry.replyTo(id, candidate).ifPresent(reply -> {
+                replies.add(reply);
+                waiting.remove(entry.key());
+            });
         }
     }
 
     private void finish() {
         silent.addAll(waiting.keySet());
         result.complete(new Answers(
-                answers.stream()
-                        .sorted(Comparator.comparing(entry -> entry.answer().owner()))
+                replies.stream()
+                        .sorted(Comparator.comparing(reply -> reply.instance().owner()))
                         .toList(),
-                waiting.values().stream().map(Instance::owner).sorted().toList(),
-                ignoredKeys));
+                waiting.values().stream()
+                        .sorted(Comparator.comparing(Instance::owner))
+                        .toList()));
     }
 
-    private void remove() {
-        for (Key key : written) {
-            Failures.retryUntilServed(
-                    session, () -> session.commit(Commit.builder().delete(key).build()));
-        }
+    /** A candidate ends with its session, so the caller need not doubt whether anything has changed. */
+    private @Nullable Void fail(Throwable failure) {
+        QuorateException cause = Failures.of(failure);
+        result.completeExceptionally(
+                cause instanceof OutcomeUnknownException
+                        ? new BackendUnavailableException("the check was interrupted, and nothing was published", cause)
+                        : cause);
+        return null;
     }
 }

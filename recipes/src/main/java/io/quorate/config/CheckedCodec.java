@@ -1,17 +1,14 @@
 package io.quorate.config;
 
-import static java.util.Objects.requireNonNull;
-
-import io.quorate.internal.EscapingLogger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import org.slf4j.Logger;
 
 /** Decodes and validates with the user's codec and validators. If one of them throws, the entries are invalid. */
 final class CheckedCodec<T> implements ConfigCodec<T> {
 
-    private static final Logger log = EscapingLogger.of(CheckedCodec.class);
+    /** Bounds the work and the messages that one hostile configuration can cause. */
+    static final int MAX_PROBLEMS = 100;
 
     private final ConfigCodec<T> codec;
     private final List<Function<? super T, List<String>>> validators;
@@ -19,17 +16,6 @@ final class CheckedCodec<T> implements ConfigCodec<T> {
     CheckedCodec(ConfigCodec<T> codec, List<Function<? super T, List<String>>> validators) {
         this.codec = codec;
         this.validators = List.copyOf(validators);
-    }
-
-    /** Keeps the spelling if the user's codec fails. The codec then decides about the key when it decodes. */
-    @Override
-    public String canonicalKey(String key) {
-        try {
-            return requireNonNull(codec.canonicalKey(key));
-        } catch (Throwable e) {
-            log.error("A codec threw for the spelling of the key '{}'", key, e);
-            return key;
-        }
     }
 
     @Override
@@ -42,7 +28,8 @@ final class CheckedCodec<T> implements ConfigCodec<T> {
         try {
             return validated(entries, keys);
         } catch (InvalidConfigException e) {
-            throw new InvalidConfigException(Redaction.apply(e.problems(), entries));
+            throw new InvalidConfigException(
+                    Redaction.apply(e.problems().stream().limit(MAX_PROBLEMS).toList(), entries));
         }
     }
 

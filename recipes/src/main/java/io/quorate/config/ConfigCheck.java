@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The result of a check: the running instances have decoded and validated a candidate, without running it.
@@ -43,14 +44,17 @@ public record ConfigCheck(
      * @param owner the owner name of its client
      * @param refusal why it would not run the candidate, abbreviated if that is long; empty if it would
      * @param unknownKeys the keys that it would ignore, each with its reason; at most 100
+     * @param restartKeys the keys that it would apply only after a restart; at most 100
      */
-    public record Answer(String owner, Optional<String> refusal, Map<String, String> unknownKeys) {
+    public record Answer(
+            String owner, Optional<String> refusal, Map<String, String> unknownKeys, List<String> restartKeys) {
 
-        /** Copies the map, and escapes foreign text in the owner name and the refusal. */
+        /** Copies the collections, and escapes foreign text in the owner name and the refusal. */
         public Answer {
             owner = printable(owner);
             refusal = refusal.map(Printable::printable);
             unknownKeys = Collections.unmodifiableMap(new TreeMap<>(unknownKeys));
+            restartKeys = restartKeys.stream().map(Printable::printable).toList();
         }
 
         @Override
@@ -64,14 +68,24 @@ public record ConfigCheck(
         return reasons.isEmpty();
     }
 
+    /** Returns the keys that at least one instance would apply only after a restart. */
+    public Set<String> restartKeys() {
+        return answers.stream()
+                .flatMap(answer -> answer.restartKeys().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
     /** Returns one line without values, such as {@code 2 of 3 instances accept it; c did not answer}. */
     @Override
     public String toString() {
-        if (answers.isEmpty() && silent.isEmpty()) {
+        if (answers.isEmpty() && silent.isEmpty() && isAccepted()) {
             return "no instance is running, so none has checked it";
         }
         String result = isAccepted()
                 ? answers.size() + " of " + (answers.size() + silent.size()) + " instances accept it"
+                        + (restartKeys().isEmpty()
+                                ? ""
+                                : "; only a restart applies " + String.join(", ", restartKeys()))
                 : String.join("; ", reasons);
         return printable(silent.isEmpty() ? result : result + "; " + String.join(", ", silent) + " did not answer");
     }

@@ -48,14 +48,14 @@ public interface ConfigCodec<T> {
 
         /** Reports a key of the entries whose value tools must not show, even if another release calls it plain. */
         void secret(String key);
-    }
 
-    /**
-     * Returns the main spelling of a key, such as {@code pool/maxSize} for {@code pool.max-size}. A line of an override
-     * file replaces the published key with the same main spelling. By default only dots become slashes.
-     */
-    default String canonicalKey(String key) {
-        return key.replace('.', '/');
+        /**
+         * Reports that the application will use the new value of a key, or notice its removal, only after a restart.
+         * The answer to a check and the status then say so.
+         *
+         * @param key a key, or a path within a document
+         */
+        void needsRestart(String key);
     }
 
     /**
@@ -64,7 +64,8 @@ public interface ConfigCodec<T> {
      * <p>The key of a component is its name. The name of a nested component follows after a slash or a dot:
      * {@code pool/maxSize}. Other spellings may differ in upper and lower case, {@code -} and {@code _}:
      * {@code pool/max-size} also sets {@code pool/maxSize}. Two keys for one component are an error. The keys of a
-     * {@code Map} have only one spelling. Values are text:
+     * {@code Map} have only one spelling. Put one in brackets if it contains a dot or a slash:
+     * {@code hosts[https://example.org]}. Values are text:
      *
      * <ul>
      *   <li>{@code String}, the primitives and their wrappers, {@code BigDecimal}, {@code URI}; a boolean is
@@ -72,15 +73,17 @@ public interface ConfigCodec<T> {
      *   <li>enums: the name of the constant, in upper or lower case, with {@code -} or {@code _};
      *   <li>{@code Duration}, such as {@code 250ms}, {@code 30s}, {@code 5m}, {@code 2h}, {@code 1d} or {@code PT30S};
      *       {@link DataSize}, such as {@code 512B}, {@code 64KiB}, {@code 10MiB}, {@code 2GiB}; {@link Secret};
+     *   <li>the dates, times, zones and periods of {@code java.time}, in their ISO 8601 forms;
      *   <li>{@code Optional} of any type, empty if the key is missing;
      *   <li>{@code List}: one entry with the elements separated by commas, or the elements at {@code hosts/0},
      *       {@code hosts/1} and so on; empty if there is none;
      *   <li>{@code Map} from {@code String}: one element for each key; empty if there is none.
      * </ul>
      *
-     * <p>A missing component gets its {@link DefaultValue}. Without one it is an error. A watcher ignores and reports a
-     * key without a component; {@link #decode(ConfigEntries)} refuses it. An exception of the record's constructor is
-     * an error at its path. All errors are reported at once.
+     * <p>A missing component gets its {@link DefaultValue}. Without one it is {@code null} if it has an annotation
+     * {@code @Nullable} that is kept at run time, such as JSpecify's, and otherwise an error. A watcher ignores and
+     * reports a key without a component; {@link #decode(ConfigEntries)} refuses it. An exception of the record's
+     * constructor is an error at its path. All errors are reported at once.
      *
      * @throws IllegalArgumentException if a component has a type that cannot be decoded, or if the package of the
      *     record is not open to {@code io.quorate.recipes}

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 /**
  * The keys of a configuration and their undecoded values. Immutable.
  *
- * <p>Keys are relative to the configuration, with {@code /} between segments. A configuration that is
- * {@linkplain ConfigWatcher.Builder#singleEntry one document} has the single key {@value #DOCUMENT}.
+ * <p>A key is any text of up to 1,024 characters without control characters. A configuration that is
+ * {@linkplain ConfigUpdate#document one document} has the single key {@value #DOCUMENT}.
  */
 public final class ConfigEntries {
 
@@ -68,16 +68,6 @@ public final class ConfigEntries {
     /** Returns the value of a key as text. The value is UTF-8, or UTF-16 with a byte order mark. */
     public Optional<String> text(String key) {
         return Optional.ofNullable(values.get(key)).map(value -> PlainText.of(value.toByteArray()));
-    }
-
-    /** Returns these entries, replaced and supplemented by others. */
-    public ConfigEntries overriddenBy(ConfigEntries other) {
-        if (other.isEmpty()) {
-            return this;
-        }
-        SortedMap<String, Bytes> both = new TreeMap<>(values);
-        both.putAll(other.values);
-        return of(both);
     }
 
     /** Returns the keys that only one of both has, or whose values differ. */

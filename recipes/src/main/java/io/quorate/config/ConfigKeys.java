@@ -1,35 +1,42 @@
 package io.quorate.config;
 
+import io.quorate.InvalidKeyException;
 import io.quorate.Key;
+import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
 
 /**
  * The keys of a configuration in the backend.
  *
- * @param root the subtree that watchers read
- * @param history one entry for each publication that is kept
- * @param archive the contents of publications that do not fit into one entry
- * @param staging one session-owned entry for each large publish in progress
- * @param status one session-owned entry for each watcher, and one for each of its answers to a check
- * @param candidates the session-owned entries of the configurations that publishers ask the instances to check
+ * @param root the subtree that watchers follow; see {@link ConfigTree}
+ * @param revisions the parent of the revisions, which are named by their numbers
+ * @param instances the queue in which each watcher has a ticket with its status. The backend removes an empty queue, so
+ *     a name that is only watched leaves no entry
  */
-record ConfigKeys(Key root, Key history, Key archive, Key staging, Key status, Key candidates) {
-
-    /** Where the instances of all configurations publish what they run. */
-    static final Key STATUSES = Key.of("/config-status");
+record ConfigKeys(Key root, Key revisions, Key instances) {
 
     /**
      * Returns the keys of the configuration of a name.
      *
-     * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
+     * @throws InvalidKeyException if the name breaks the grammar of keys
      */
-    static ConfigKeys of(String name) {
+    static ConfigKeys of(RecipeHost host, String name) {
         return new ConfigKeys(
                 RecipeKeys.of(ConfigPublisher.ROOT, name),
-                RecipeKeys.of(Key.of("/config-history"), name),
-                RecipeKeys.of(Key.of("/config-archive"), name),
-                RecipeKeys.of(Key.of("/config-staging"), name),
-                RecipeKeys.of(STATUSES, name),
-                RecipeKeys.of(Key.of("/config-candidates"), name));
+                RecipeKeys.of(Key.of("/config-revisions"), name),
+                RecipeKeys.ofQueue(host, ConfigPublisher.INSTANCES, name));
+    }
+
+    Key head() {
+        return root.child(ConfigTree.HEAD);
+    }
+
+    Key revision(long number) {
+        return revisions.child(Long.toString(number));
+    }
+
+    /** Returns the number of a revision; 0 for an entry of another program. */
+    static long numberOf(Key revision) {
+        return revision.name().matches("[1-9]\\d{0,17}") ? Long.parseLong(revision.name()) : 0;
     }
 }

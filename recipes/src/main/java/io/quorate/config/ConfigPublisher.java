@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.CommitFailedException;
+import io.quorate.Entry;
 import io.quorate.ForAuthors;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
@@ -26,6 +27,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -34,9 +36,11 @@ import java.util.stream.Collectors;
  * <p>The running instances {@linkplain #check check} each update first, with their own codecs and validators. If one of
  * them refuses it, or if none knows one of its keys, nothing is published.
  *
- * <p>A publish of any size is atomic. If it fits into one commit, the publisher changes the keys in place. A larger one
- * is first written to other keys, and a last commit then makes these current. Each publish leaves a record of the whole
- * configuration with its author and comment. The history keeps the newest {@value ConfigUpdate#HISTORY_LIMIT}.
+ * <p>Each publish stores the whole configuration as a revision, with its author and comment. Revisions are numbered 1,
+ * 2, 3, and never change. One revision must fit into one value of the backend, which is 512 KiB by default.
+ *
+ * <p>A call that has timed out, was interrupted or was cancelled sends nothing further. A commit that it has already
+ * sent may still arrive, but never after another change.
  *
  * <p>Safe for use by many threads and processes: if two publish an update of the same revision, one of them fails. The
  * blocking methods wait at most for the operation timeout of the client. They must not be called on an event loop, and
@@ -44,9 +48,13 @@ import java.util.stream.Collectors;
  */
 public interface ConfigPublisher {
 
-    /** The key above the current contents of all configurations. */
+    /** The key above the heads of all configurations. */
     @ForAuthors
     Key ROOT = Key.of("/config");
+
+    /** The key above the queues in which the watchers of all configurations report their status. */
+    @ForAuthors
+    Key INSTANCES = Key.of("/config-status");
 
     /**
      * Returns a publisher of the configuration of a name. It needs no closing.
@@ -57,18 +65,28 @@ public interface ConfigPublisher {
     static ConfigPublisher of(RecipeHost host, String name) {
         requireNonNull(name, "name");
         host.context().ensureNotClosed();
-        return new TreePublisher(host.context(), name);
+        return new StoredPublisher(host.context(), name);
     }
 
     /**
-     * Watches the contents of all published configurations by their names. For tools.
+     * Watches which configurations exist, by their names. For tools.
      *
      * @throws SessionClosedException if the client is closed
      */
     @ForAuthors
-    static Watcher<SortedMap<String, Content>> watchAll(RecipeHost host) {
+    static Watcher<SortedMap<String, Overview>> watchAll(RecipeHost host) {
+        Overview none = new Overview(-1, Optional.empty());
         return CachingWatcher.start(
-                host, "all configurations", ROOT.toString(), ROOT, Projection.byName(ROOT, ContentProjection::new));
+                host,
+                "all configurations",
+                ROOT.toString(),
+                ROOT,
+                Projection.byName(
+                        ROOT,
+                        root -> new MappedEntries<>(
+                                none,
+                                entries ->
+                                        new ConfigTree(root, entries).overview().orElse(none))));
     }
 
     /**
@@ -78,13 +96,16 @@ public interface ConfigPublisher {
      */
     @ForAuthors
     static Watcher<SortedMap<String, List<Status.Instance>>> watchAllInstances(RecipeHost host) {
-        Key root = ConfigKeys.STATUSES;
+        Function<SortedMap<Key, Entry>, List<Status.Instance>> instances =
+                entries -> InstanceEntry.parseAll(entries.values()).stream()
+                        .map(InstanceEntry::instance)
+                        .toList();
         return CachingWatcher.start(
                 host,
                 "all instances of configurations",
-                root.toString(),
-                root,
-                Projection.byName(root, key -> new InstancesProjection()));
+                INSTANCES.toString(),
+                INSTANCES,
+                Projection.byName(INSTANCES, queue -> new MappedEntries<>(List.of(), instances)));
     }
 
     /** Returns the name of the configuration. */
@@ -102,24 +123,25 @@ public interface ConfigPublisher {
     Content current() throws InterruptedException;
 
     /**
-     * Publishes an update. The future fails as {@link #publish} does. Cancelling it does not cancel the publish.
+     * Publishes an update. The future fails as {@link #publish} does. Cancelling it ends the call.
      *
-     * @throws InvalidKeyException if a key breaks the grammar of keys, or its first segment begins with a dot; nothing
-     *     was sent
+     * @throws InvalidKeyException if a key is empty, too long or has a control character; nothing was sent
      */
     CompletableFuture<Publication> publishAsync(ConfigUpdate update);
 
     /**
      * Publishes an update.
      *
-     * @throws InvalidKeyException if a key breaks the grammar of keys, or its first segment begins with a dot
-     * @throws TooLargeException if a value exceeds the limit of the backend
+     * @throws InvalidKeyException if a key is empty, too long or has a control character
+     * @throws TooLargeException if the whole configuration does not fit into one value of the backend
      * @throws ConfigRefusedException if the running instances refuse it
      * @throws CommitFailedException if the update names a revision that is not current. Read the configuration again,
      *     and decide again
      * @throws InvalidConfigException if a newer version of Quorate has published the configuration, or it is damaged.
-     *     Also if a canary with other values is running, or the instances of a new canary are not
-     * @throws OutcomeUnknownException if the backend did not answer in time; it may have been published
+     *     Also if a canary is running, or the instances of a new canary are not
+     * @throws TimeoutExceededException if the backend did not answer in time, and nothing was or will be published
+     * @throws OutcomeUnknownException if the commit was sent but not confirmed. It may have happened, or may happen
+     *     until the next change or the end of this client's session
      * @throws InterruptedException if the thread is interrupted while it waits; it may have been published
      */
     Publication publish(ConfigUpdate update) throws InterruptedException;
@@ -129,7 +151,7 @@ public interface ConfigPublisher {
 
     /**
      * Lets the running instances check an update, and publishes nothing. Asks the watchers that publish their status;
-     * for a canary, only those of its instances. Returns when all have answered, or after the
+     * for a canary with names, only those. Returns when all have answered, or after the
      * {@linkplain ConfigUpdate#checkWithin timeout of the check}. Fails for an invalid key, size or revision as
      * {@link #publish} does.
      *
@@ -138,11 +160,35 @@ public interface ConfigPublisher {
      */
     ConfigCheck check(ConfigUpdate update) throws InterruptedException;
 
+    /** Begins a rollout. See {@link #rollOut}. Cancelling the future withdraws it. */
+    CompletableFuture<Publication> rollOutAsync(ConfigUpdate update, Rollout plan);
+
+    /**
+     * Publishes an update in steps, and withdraws it if an instance becomes unhealthy.
+     *
+     * <p>All instances check the update. Each step then gives it to further instances as a canary, and watches them for
+     * the {@linkplain Rollout#bake bake time}. After the last step it is published. An instance is unhealthy if its
+     * {@linkplain ConfigWatcher.Builder#healthCheck health check} fails, if it refuses the revision or does not apply
+     * it in time, if one of its listeners throws, or if its session ends.
+     *
+     * <p>The canary lasts only as long as this call and this client's session. If this process dies, the instances
+     * return to the published revision within the session timeout. The operation timeout does not limit this call.
+     * Before the first step, it fails as {@link #publish} does.
+     *
+     * @throws IllegalArgumentException if the update is forced, or a canary
+     * @throws ConfigRefusedException also if only a restart would apply one of the changed keys
+     * @throws RolloutWithdrawnException if the revision has reached some instances, and was withdrawn
+     * @throws OutcomeUnknownException if the session has ended, and the outcome cannot be read; read the status
+     * @throws InterruptedException if the thread is interrupted. The rollout is withdrawn, unless its last commit was
+     *     sent
+     */
+    Publication rollOut(ConfigUpdate update, Rollout plan) throws InterruptedException;
+
     /** Ends the canary. See {@link #withdrawCanary}. */
     CompletableFuture<Boolean> withdrawCanaryAsync();
 
     /**
-     * Ends the canary, so that its instances return to the published revision.
+     * Ends the canary or the rollout, so that its instances return to the published revision.
      *
      * @return false if no canary was running
      * @throws OutcomeUnknownException if the backend did not answer in time; it may have been withdrawn
@@ -150,19 +196,36 @@ public interface ConfigPublisher {
      */
     boolean withdrawCanary() throws InterruptedException;
 
-    /** Reads the publications in the history, the newest first. */
-    CompletableFuture<List<Publication>> historyAsync();
+    /** Deletes the configuration. See {@link #delete}. */
+    CompletableFuture<Boolean> deleteAsync(boolean evenIfWatched);
 
     /**
-     * Reads the publications in the history, the newest first.
+     * Deletes the configuration with its history. The next publish has the number 1.
+     *
+     * @param evenIfWatched whether to delete it while instances are running. They keep their snapshots and report the
+     *     deletion as a rejection
+     * @return false if nothing was stored
+     * @throws InvalidConfigException if instances are running, unless that is permitted
+     * @throws OutcomeUnknownException if the backend did not answer in time; delete it again
+     * @throws InterruptedException if the thread is interrupted while it waits; it may have been deleted
+     */
+    boolean delete(boolean evenIfWatched) throws InterruptedException;
+
+    /** Reads the history. See {@link #history}. */
+    CompletableFuture<List<Revision>> historyAsync();
+
+    /**
+     * Reads the published revisions that are kept, the newest first. A gap in the numbers was a withdrawn canary.
      *
      * @throws TimeoutExceededException if the backend did not answer in time
      * @throws InterruptedException if the thread is interrupted while it waits
      */
-    List<Publication> history() throws InterruptedException;
+    List<Revision> history() throws InterruptedException;
 
     /** Publishes the configuration of an earlier revision again. See {@link #rollbackTo}. */
-    CompletableFuture<Publication> rollbackToAsync(long revision, String author);
+    default CompletableFuture<Publication> rollbackToAsync(long revision, String author) {
+        return publishAsync(ConfigUpdate.rollbackTo(revision).by(author));
+    }
 
     /**
      * Publishes the configuration of an earlier revision again, as a new revision. It replaces the current one
@@ -175,7 +238,9 @@ public interface ConfigPublisher {
      * @throws OutcomeUnknownException if the backend did not answer in time; it may have been published
      * @throws InterruptedException if the thread is interrupted while it waits; it may have been published
      */
-    Publication rollbackTo(long revision, String author) throws InterruptedException;
+    default Publication rollbackTo(long revision, String author) throws InterruptedException {
+        return publish(ConfigUpdate.rollbackTo(revision).by(author));
+    }
 
     /** Compares two revisions. See {@link #diff}. */
     CompletableFuture<Difference> diffAsync(long from, long to);
@@ -204,49 +269,30 @@ public interface ConfigPublisher {
     /**
      * A configuration as published, undecoded.
      *
-     * @param revision the revision of the last commit that changed it; 0 if nothing is published
+     * @param revision its number; 0 before the first publish, also for a plain tree of another tool
      * @param entries all keys and values
      */
     record Content(long revision, ConfigEntries entries) {}
 
     /**
-     * A publish in the history.
+     * The result of a publish.
      *
-     * @param revision the revision of its commit
-     * @param number its number among the publishes of this configuration, counted from 1. A canary has that of the next
-     *     publish, and is not in the history
+     * @param revision the number of the revision that is now published, or the canary
+     * @param isChange false if the update {@linkplain ConfigUpdate#replaceAll replaced} the published revision by an
+     *     equal one, so that there is no new revision
+     * @param check the answers of the instances; empty if the update was forced or no change
+     */
+    record Publication(long revision, boolean isChange, Optional<ConfigCheck> check) {}
+
+    /**
+     * A revision in the history.
+     *
+     * @param revision its number, counted from 1
      * @param author the author, as the publisher named it
      * @param comment the reason, as the publisher gave it
-     * @param publishedAt the time by the clock of the backend; for display
-     * @param check the answers of the instances; empty for a forced publish and in the history. It does not count for
-     *     equality, so a result equals its record in the history
+     * @param publishedAt when the first instance could run it, by the clock of the backend; for display
      */
-    record Publication(
-            long revision,
-            long number,
-            String author,
-            String comment,
-            Instant publishedAt,
-            Optional<ConfigCheck> check) {
-
-        Publication with(ConfigCheck result) {
-            return new Publication(revision, number, author, comment, publishedAt, Optional.of(result));
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Publication that
-                    && revision == that.revision
-                    && number == that.number
-                    && author.equals(that.author)
-                    && comment.equals(that.comment)
-                    && publishedAt.equals(that.publishedAt);
-        }
-
-        @Override
-        public int hashCode() {
-            return Long.hashCode(revision);
-        }
+    record Revision(long revision, String author, String comment, Instant publishedAt) {
 
         @Override
         public String toString() {
@@ -257,21 +303,17 @@ public interface ConfigPublisher {
     /**
      * A revision that only some instances run.
      *
-     * @param content its revision and the whole configuration
-     * @param instances the owner names of these instances. They need not be running any more
+     * @param revision its number, which {@link ConfigUpdate#promote} and {@link ConfigPublisher#diff} accept
+     * @param instances the sessions of these instances. They may have ended
+     * @param isRollout whether it is a step of a {@linkplain ConfigPublisher#rollOut rollout}
      * @param author the author, as the publisher named it
      * @param comment the reason, as the publisher gave it
      */
-    record Canary(Content content, List<String> instances, String author, String comment) {
+    record Canary(long revision, List<SessionId> instances, boolean isRollout, String author, String comment) {
 
         /** Copies the list. */
         public Canary {
             instances = List.copyOf(instances);
-        }
-
-        /** Returns the revision, which {@link ConfigUpdate#promote} and {@link ConfigPublisher#diff} accept. */
-        public long revision() {
-            return content.revision();
         }
 
         @Override
@@ -279,6 +321,14 @@ public interface ConfigPublisher {
             return Printable.describe(this);
         }
     }
+
+    /**
+     * A configuration in a list of all.
+     *
+     * @param revision the published revision; 0 if there is none, or if its head cannot be read
+     * @param canary the running canary
+     */
+    record Overview(long revision, Optional<Canary> canary) {}
 
     /** The difference between two configurations. */
     record Difference(Content from, Content to) {
@@ -340,11 +390,6 @@ public interface ConfigPublisher {
             instances = List.copyOf(instances);
         }
 
-        /** Creates a status without a canary. */
-        public Status(long revision, List<Instance> instances) {
-            this(revision, instances, Optional.empty());
-        }
-
         /**
          * One watcher of the configuration.
          *
@@ -353,7 +398,10 @@ public interface ConfigPublisher {
          * @param revision the revision that it runs; -1 for none
          * @param origin where it read that revision; empty for none
          * @param refusal the newest state if the watcher refused it
+         * @param problem why it is not well with its revision, such as {@code is unhealthy: …}: a listener has thrown,
+         *     or the health check of a canary has failed
          * @param ignoredKeys the keys of its revision that it does not know; at most 100
+         * @param restartKeys the keys of its revision that it applies only after a restart; at most 100
          */
         public record Instance(
                 String owner,
@@ -361,12 +409,25 @@ public interface ConfigPublisher {
                 long revision,
                 Optional<ConfigSnapshot.Origin> origin,
                 Optional<Refusal> refusal,
-                List<String> ignoredKeys) {
+                Optional<String> problem,
+                List<String> ignoredKeys,
+                List<String> restartKeys) {
 
-            /** Escapes foreign text in the owner name and the keys. */
+            /** Escapes foreign text in the owner name, the problem and the keys. */
             public Instance {
                 owner = printable(owner);
+                problem = problem.map(Printable::printable);
                 ignoredKeys = ignoredKeys.stream().map(Printable::printable).toList();
+                restartKeys = restartKeys.stream().map(Printable::printable).toList();
+            }
+
+            /** Returns whether the application uses all values of a revision, and has no problem with it. */
+            public boolean runs(long number) {
+                return revision == number
+                        && refusal.filter(refused -> refused.revision() == number)
+                                .isEmpty()
+                        && problem.isEmpty()
+                        && restartKeys.isEmpty();
             }
         }
 
@@ -384,14 +445,14 @@ public interface ConfigPublisher {
             }
         }
 
-        /** Returns the instances that run the published revision. */
+        /** Returns the instances that {@linkplain Instance#runs run} the published revision. */
         public List<Instance> upToDate() {
             return instances.stream()
-                    .filter(instance -> instance.revision() == revision)
+                    .filter(instance -> instance.runs(revision))
                     .toList();
         }
 
-        /** Returns the instances that run the canary. */
+        /** Returns the instances that have adopted the canary, whether they are well or not. */
         public List<Instance> onCanary() {
             return instances.stream().filter(this::runsCanary).toList();
         }
@@ -412,7 +473,7 @@ public interface ConfigPublisher {
         public String toString() {
             String line = upToDate().size() + " of " + instances.size() + " instances run revision " + revision;
             String others = instances.stream()
-                    .filter(instance -> instance.revision() != revision)
+                    .filter(instance -> !instance.runs(revision))
                     .collect(Collectors.groupingBy(this::describe, TreeMap::new, Collectors.toList()))
                     .entrySet()
                     .stream()
@@ -423,10 +484,13 @@ public interface ConfigPublisher {
         }
 
         private String describe(Instance instance) {
-            String verb = runsCanary(instance) ? "run canary " : "kept ";
-            String runs = instance.revision() < 0 ? "run none" : verb + instance.revision();
-            return runs
-                    + instance.refusal().map(refusal -> ": " + refusal.reason()).orElse("");
+            String verb = runsCanary(instance) ? "run canary " : instance.revision() == revision ? "have " : "kept ";
+            return (instance.revision() < 0 ? "run none" : verb + instance.revision())
+                    + instance.refusal().map(refusal -> ": " + refusal.reason()).orElse("")
+                    + instance.problem().map(problem -> ", but " + problem).orElse("")
+                    + (instance.restartKeys().isEmpty()
+                            ? ""
+                            : ", but only a restart applies " + String.join(", ", instance.restartKeys()));
         }
     }
 }

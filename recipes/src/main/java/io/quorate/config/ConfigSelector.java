@@ -1,26 +1,34 @@
 package io.quorate.config;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.quorate.Bytes;
+import io.quorate.config.ConfigPublisher.Content;
 import io.quorate.config.ConfigSnapshot.Origin;
+import io.quorate.config.ConfigWatcher.Rejection;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Backoff;
+import io.quorate.recipe.Failures;
 import io.quorate.recipe.Timer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Decides which snapshot of a configuration is current: the newest state with the operator's overrides, if it is valid.
- * Otherwise the snapshot stays. If there is none to keep, the newest valid one of the earlier states becomes current.
+ * Decides which snapshot of a configuration is current: the instance's canary if that is valid, or else the published
+ * revision. If neither is, the snapshot stays. If there is none to keep, the newest valid earlier revision becomes
+ * current.
  *
  * <p>Confined to the callback executor of the watcher, except for {@link #rejection()} and {@link #whyNoSnapshot()}. If
  * the user's code throws, only the step that called it fails.
@@ -29,74 +37,87 @@ final class ConfigSelector<T> {
 
     /** Receives the decisions. */
     interface Listener<T> {
-        /** Called when a snapshot has become current. */
-        void onAdopted(ConfigSnapshot<T> snapshot, ConfigSource source);
 
-        /** Called when the backend turns out to have the content of the last good file. Only the origin changes. */
-        void onConfirmed(ConfigSnapshot<T> snapshot);
+        /** Called when a snapshot has become current. */
+        void onAdopted(ConfigSnapshot<T> snapshot, Content content);
+
+        /** Called when only the origin changes: a canary is promoted, or the backend confirms the last good file. */
+        void onConfirmed(ConfigSnapshot<T> snapshot, Content content);
 
         /** Called once for each rejection, however often the selector tries again. */
-        void onRejected(ConfigWatcher.Rejection rejection);
+        void onRejected(Rejection rejection);
 
         /** Called at the end of a step in which the snapshot or the rejection may have changed. */
         void onDecided();
 
-        /** Asks for the earlier states, the newest first. The future completes on the executor of the selector. */
-        CompletableFuture<List<ConfigSource>> readEarlierStates();
+        /** Reads the last good file; empty if there is none that can be used. */
+        Optional<Content> readLastGoodFile();
     }
 
     /**
-     * A state with overrides that may become current.
+     * A state of the backend, not yet decoded.
      *
-     * @param matched the overrides, with their keys spelled as in the state
+     * @param problems why the published revision cannot be read; it then has no entries
+     * @param canary the canary, if it is for this instance
+     * @param earlier the history before the published revision, the newest first
+     * @param hasHead false if the configuration was never published, or was deleted
      */
-    private record Proposal(ConfigSource source, ConfigEntries overrides, ConfigEntries matched) {
-        ConfigEntries entries() {
-            return source.entries().overriddenBy(matched);
+    record Offer(
+            Content published,
+            List<String> problems,
+            Optional<Content> canary,
+            List<Earlier> earlier,
+            boolean hasHead) {
+
+        static Offer unreadable(long revision, List<String> problems, List<Earlier> earlier) {
+            return new Offer(new Content(revision, ConfigEntries.EMPTY), problems, Optional.empty(), earlier, true);
         }
 
-        Origin origin() {
-            return overrides.isEmpty() ? source.origin() : Origin.OVERRIDE_FILE;
-        }
-
-        boolean isEmpty() {
-            return entries().isEmpty() && source.problems().isEmpty();
+        Offer withoutCanary() {
+            return new Offer(published, problems, Optional.empty(), earlier, hasHead);
         }
     }
 
-    /** The current snapshot and the proposal that it was decoded from. */
-    private record Current<T>(Proposal proposal, ConfigSnapshot<T> snapshot) {}
+    /** A revision that is read only if it is needed. */
+    record Earlier(long revision, Origin origin, Supplier<CompletableFuture<Content>> reader) {}
+
+    /** The current snapshot and the content that it was decoded from. */
+    private record Current<T>(Content content, ConfigSnapshot<T> snapshot) {}
 
     private static final Logger log = EscapingLogger.of(ConfigSelector.class);
 
     private final ConfigSettings<T> settings;
+    private final Executor executor;
     private final Timer nextAttempt;
     private final Listener<T> listener;
     private final Backoff attempts = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
+    private volatile @Nullable Rejection rejection;
 
-    private volatile ConfigWatcher.@Nullable Rejection rejection;
     /** Why the defaults are not enough while nothing is published. */
     private volatile @Nullable String missing;
 
     /** The newest state that the watcher has seen, valid or not. */
-    private @Nullable ConfigSource newest;
+    private @Nullable Offer newest;
 
-    private ConfigEntries overrides = ConfigEntries.EMPTY;
     private @Nullable Current<T> current;
 
-    private boolean isReadingEarlierStates;
+    /** The last state that was current and no canary. */
+    private @Nullable Current<T> stable;
 
-    /** Whether the earlier states were tried since the newest one arrived. */
-    private boolean wereEarlierStatesTried;
+    private boolean isSearching;
 
-    ConfigSelector(ConfigSettings<T> settings, Timer nextAttempt, Listener<T> listener) {
+    /** Whether all earlier revisions were tried since the newest state arrived. */
+    private boolean hasSearched;
+
+    ConfigSelector(ConfigSettings<T> settings, Executor executor, Timer nextAttempt, Listener<T> listener) {
         this.settings = settings;
+        this.executor = executor;
         this.nextAttempt = nextAttempt;
         this.listener = listener;
     }
 
     /** Returns why the newest state is not current; empty if it is. */
-    Optional<ConfigWatcher.Rejection> rejection() {
+    Optional<Rejection> rejection() {
         return Optional.ofNullable(rejection);
     }
 
@@ -112,249 +133,196 @@ final class ConfigSelector<T> {
     Optional<ConfigSnapshot<T>> asFirstSnapshot() {
         return Optional.ofNullable(current)
                 .map(adopted -> adopted.snapshot()
-                        .withChangedKeys(adopted.proposal().entries().keys()));
+                        .withChangedKeys(adopted.content().entries().keys()));
     }
 
-    /** Considers a new state. */
-    void offer(ConfigSource source) {
-        ConfigSource before = newest;
-        newest = source;
-        if (before != null && before.hasTheContentOf(source)) {
-            confirmOrigin(before, source);
-            return;
-        }
-        wereEarlierStatesTried = false;
-        if (current != null && current.proposal().source().hasTheContentOf(source) && areOverridesCurrent()) {
-            // A canary that this instance has refused was withdrawn, for example.
-            nextAttempt.cancel();
-            rejection = null;
-            confirmOrigin(current.proposal().source(), source);
-            listener.onDecided();
-            return;
-        }
-        // The revision is 0 after a deletion.
-        if (before != null
-                && before.origin() != Origin.CANARY
-                && source.revision() > 0
-                && source.revision() < before.revision()) {
+    /** Considers a new state of the backend. */
+    void offer(Offer offer) {
+        long before = newest != null
+                ? newest.published().revision()
+                : current == null ? 0 : current.content().revision();
+        long revision = offer.published().revision();
+        if (revision > 0 && revision < before) {
             log.warn(
-                    "Configuration '{}' went back from revision {} to {}: the backend was restored from a backup, or"
-                            + " the file is another backend's",
+                    "Configuration '{}' went back from revision {} to {}: it was restored from a backup, or deleted",
                     settings.name(),
-                    before.revision(),
-                    source.revision());
+                    before,
+                    revision);
         }
+        newest = offer;
+        hasSearched = false;
         attempts.reset();
         evaluate();
     }
 
-    /** Considers the content of the override file. */
-    void override(ConfigEntries read) {
-        if (!read.equals(overrides)) {
-            overrides = read;
-            log.info(
-                    "Configuration '{}' has the overrides {} from {}",
-                    settings.name(),
-                    read.keys(),
-                    settings.overrideFile().orElseThrow());
-            evaluate();
-        } else if (newest != null && wasOverrideFileUnreadable()) {
-            if (current != null && current.proposal().source().equals(newest) && areOverridesCurrent()) {
-                rejection = null;
-                listener.onDecided();
-            } else {
-                evaluate();
+    /** Considers the last good file, until the backend answers. */
+    void offerFile(Content content) {
+        if (newest == null) {
+            List<String> reasons = adopt(content, Origin.LAST_GOOD_FILE, null);
+            if (!reasons.isEmpty()) {
+                reject(content.revision(), Origin.LAST_GOOD_FILE, reasons);
+                nextAttempt.set(attempts.next(), () -> offerFile(content));
             }
+            listener.onDecided();
         }
     }
 
-    /** Reports a file that cannot be read. */
-    void rejectFile(Origin file, List<String> reasons) {
-        reject(0, file, reasons);
+    /** Reports a last good file that cannot be read. */
+    void rejectFile(String reason) {
+        reject(0, Origin.LAST_GOOD_FILE, List.of(reason));
         listener.onDecided();
     }
 
-    private boolean wasOverrideFileUnreadable() {
-        ConfigWatcher.Rejection rejected = rejection;
-        return rejected != null && rejected.origin() == Origin.OVERRIDE_FILE && rejected.revision() == 0;
-    }
-
-    private boolean areOverridesCurrent() {
-        return current != null && overrides.equals(current.proposal().overrides());
-    }
-
-    private void confirmOrigin(ConfigSource before, ConfigSource now) {
-        if (current == null || !before.equals(current.proposal().source()) || before.origin() == now.origin()) {
-            return;
-        }
-        Proposal confirmed = proposal(now, current.proposal().overrides());
-        ConfigSnapshot<T> snapshot = current.snapshot().withOrigin(confirmed.origin());
-        current = new Current<>(confirmed, snapshot);
-        listener.onConfirmed(snapshot);
-        listener.onDecided();
-    }
-
-    /** Makes the newest state with the overrides current, or reports why it is invalid. */
+    /** Makes the newest state current, or reports why it is invalid. */
     private void evaluate() {
-        if (newest == null && overrides.isEmpty()) {
-            return;
-        }
+        Offer offer = requireNonNull(newest);
         nextAttempt.cancel();
-        Proposal wanted = proposal(requireNonNullElse(newest, ConfigSource.NONE), overrides);
-        List<String> reasons = adopt(wanted, null);
+        List<String> reasons = offer.canary()
+                .map(canary -> adopt(canary, Origin.CANARY, null))
+                .orElseGet(() -> adoptPublished(offer, null));
         if (!reasons.isEmpty()) {
-            if (newest == null || (wanted.isEmpty() && current == null)) {
+            if (offer.canary().isPresent()) {
+                reject(offer.canary().get().revision(), Origin.CANARY, reasons);
+                adoptPublished(offer, rejection);
+            } else if (!offer.hasHead() && offer.published().entries().isEmpty() && current == null) {
                 missing = "nothing is published under " + settings.keys().root() + ": " + String.join("; ", reasons);
             } else {
-                reject(wanted.source().revision(), wanted.origin(), reasons);
+                reject(offer.published().revision(), Origin.BACKEND, reasons);
             }
-            adoptNextBest();
+            if (stable != null && current != null && current.snapshot().origin() == Origin.CANARY) {
+                // The canary has ended, and the published revision is invalid or was deleted.
+                adopt(stable.content(), stable.snapshot().origin(), rejection);
+            }
             // A codec or a validator may depend on something that is unavailable for a while.
             nextAttempt.set(attempts.next(), this::evaluate);
-            readEarlierStates();
+            if (!isSearching && needsEarlierRevision()) {
+                isSearching = true;
+                search(offer, withLastGoodFile(offer.earlier()).iterator());
+            }
         }
         listener.onDecided();
     }
 
-    /** Tries the current state with new overrides, or at the start the newest state without any. */
-    private void adoptNextBest() {
-        if (current != null && !areOverridesCurrent()) {
-            adopt(proposal(current.proposal().source(), overrides), rejection);
-        } else if (current == null && newest != null && !overrides.isEmpty()) {
-            adopt(proposal(newest, ConfigEntries.EMPTY), rejection);
+    private List<String> adoptPublished(Offer offer, @Nullable Rejection remaining) {
+        if (!offer.problems().isEmpty()) {
+            return offer.problems();
         }
+        boolean isDeleted = !offer.hasHead()
+                && current != null
+                && (current.content().revision() > 0
+                        || (offer.published().entries().isEmpty()
+                                && !current.content().entries().isEmpty()));
+        return isDeleted
+                ? List.of(settings.keys().root() + " was deleted; to run on defaults, restart the instance")
+                : adopt(offer.published(), Origin.BACKEND, remaining);
     }
 
-    /** Returns whether the backend's state is refused, and the snapshot is missing, from a file or an ended canary. */
-    private boolean needsEarlierState() {
-        if (newest == null || newest.origin() == Origin.LAST_GOOD_FILE) {
-            return false;
-        }
-        if (current == null) {
-            return true;
-        }
-        ConfigSource running = current.proposal().source();
-        boolean mayStay = running.origin() == Origin.BACKEND
-                || running.origin() == Origin.HISTORY
-                || (running.origin() == Origin.LAST_GOOD_FILE && wereEarlierStatesTried);
-        return !mayStay && !running.equals(newest);
+    /** Returns whether the snapshot is missing, or comes from an ended canary, or from a file that may be outdated. */
+    private boolean needsEarlierRevision() {
+        Origin origin = current == null ? null : current.snapshot().origin();
+        return origin != Origin.BACKEND && !(origin == Origin.LAST_GOOD_FILE && hasSearched);
     }
 
-    /** If the read fails, the next attempt repeats it. */
-    private void readEarlierStates() {
-        if (isReadingEarlierStates || !needsEarlierState()) {
+    private List<Earlier> withLastGoodFile(List<Earlier> history) {
+        List<Earlier> all = new ArrayList<>(history);
+        listener.readLastGoodFile()
+                .ifPresent(kept ->
+                        all.add(new Earlier(kept.revision(), Origin.LAST_GOOD_FILE, () -> completedFuture(kept))));
+        all.sort(Comparator.comparingLong(Earlier::revision).reversed());
+        return all;
+    }
+
+    /** Adopts the first valid one of some revisions. If a read fails, the next attempt repeats the search. */
+    private void search(Offer refused, Iterator<Earlier> revisions) {
+        if (!revisions.hasNext()) {
+            isSearching = false;
+            hasSearched = true;
             return;
         }
-        isReadingEarlierStates = true;
-        ConfigSource refused = requireNonNull(newest);
-        listener.readEarlierStates().whenComplete((states, failure) -> {
-            isReadingEarlierStates = false;
-            if (!refused.equals(newest)) {
-                readEarlierStates();
-            } else if (failure == null && needsEarlierState()) {
-                wereEarlierStatesTried = true;
-                adoptFirstValid(states, refused);
-            }
-        });
+        Earlier next = revisions.next();
+        next.reader()
+                .get()
+                .whenCompleteAsync(
+                        (content, failure) -> {
+                            boolean isDamaged =
+                                    failure != null && Failures.cause(failure) instanceof InvalidConfigException;
+                            if (!refused.equals(newest) || !needsEarlierRevision() || (failure != null && !isDamaged)) {
+                                isSearching = false;
+                            } else if (isDamaged
+                                    || !adopt(content, next.origin(), rejection).isEmpty()) {
+                                search(refused, revisions);
+                            } else {
+                                isSearching = false;
+                                hasSearched = true;
+                                // Reports the rejection, also if nothing is published any more.
+                                evaluate();
+                            }
+                        },
+                        executor);
     }
 
-    private void adoptFirstValid(List<ConfigSource> states, ConfigSource refused) {
-        for (ConfigSource state : states) {
-            if (current != null && current.proposal().source().hasTheContentOf(state)) {
-                return;
-            }
-            if (!state.hasTheContentOf(refused) && adoptWithOrWithoutOverrides(state)) {
-                // Reports the rejection, also if nothing is published any more.
-                evaluate();
-                return;
-            }
-        }
-    }
-
-    private boolean adoptWithOrWithoutOverrides(ConfigSource state) {
-        return adopt(proposal(state, overrides), rejection).isEmpty()
-                || (!overrides.isEmpty()
-                        && adopt(proposal(state, ConfigEntries.EMPTY), rejection)
-                                .isEmpty());
-    }
-
-    /** Returns the answer to a publisher: whether a candidate would become current, with the overrides in force. */
-    Bytes answerTo(ConfigEntries candidate) {
-        ConfigSource source = new ConfigSource(new ConfigPublisher.Content(0, candidate), Origin.BACKEND);
-        Proposal proposal = proposal(
-                source, current == null ? overrides : current.proposal().overrides());
+    /** Returns the answer to a publisher: whether a candidate would become current. */
+    String answerTo(ConfigEntries candidate) {
         KeyUsage usage = new KeyUsage();
         List<String> problems = List.of();
         try {
-            settings.codec().decode(proposal.entries(), usage);
+            settings.codec().decode(candidate, usage);
         } catch (InvalidConfigException e) {
             problems = e.problems();
         }
-        // The codec has not seen the candidate's values of these keys.
-        usage.forgetPlain(proposal.matched().keys());
-        return AnswerEntry.format(
+        return InstanceEntry.answer(
                 candidate,
                 problems,
                 usage,
                 current == null ? Set.of() : current.snapshot().ignoredKeys());
     }
 
-    private Proposal proposal(ConfigSource source, ConfigEntries overriding) {
-        return new Proposal(source, overriding, OverrideFile.matching(overriding, source.entries(), settings.codec()));
-    }
-
     /**
-     * Makes a proposal current. Returns the reasons if it is invalid.
+     * Makes a revision current. Returns the reasons if it is invalid.
      *
-     * @param remaining the rejection that still holds if the proposal is valid
+     * @param remaining the rejection that still holds if the revision is valid
      */
-    private List<String> adopt(Proposal proposal, ConfigWatcher.@Nullable Rejection remaining) {
-        if (!proposal.source().problems().isEmpty()) {
-            return proposal.source().problems();
+    private List<String> adopt(Content content, Origin origin, @Nullable Rejection remaining) {
+        if (current != null && current.snapshot().origin() != Origin.CANARY) {
+            stable = current;
         }
-        ConfigEntries entries = proposal.entries();
-        ConfigEntries before =
-                current == null ? ConfigEntries.EMPTY : current.proposal().entries();
-        boolean leavesCanary = current != null && current.proposal().source().origin() == Origin.CANARY;
-        if (entries.isEmpty()
-                && !before.isEmpty()
-                && !leavesCanary
-                && !proposal.source().mayBeEmpty()) {
-            return List.of("everything under " + settings.keys().root()
-                    + " was deleted; to run on defaults, restart the instance");
+        if (current != null && current.content().equals(content)) {
+            rejection = remaining;
+            if (current.snapshot().origin() != origin) {
+                current = new Current<>(content, current.snapshot().withOrigin(origin));
+                listener.onConfirmed(current.snapshot(), content);
+            }
+            return List.of();
         }
         T value;
         KeyUsage usage = new KeyUsage();
         try {
-            value = settings.codec().decode(entries, usage);
+            value = settings.codec().decode(content.entries(), usage);
         } catch (InvalidConfigException e) {
             // An unknown key often explains a missing one.
-            return Stream.concat(e.problems().stream(), usage.problems(key -> true).stream())
+            return Stream.concat(e.problems().stream(), usage.problems().stream())
+                    .limit(CheckedCodec.MAX_PROBLEMS)
                     .toList();
         }
-        // No publisher checks the override file for typos.
-        List<String> mistyped = usage.problems(
-                key -> proposal.matched().keys().contains(settings.singleEntry() ? ConfigEntries.DOCUMENT : key));
-        if (!mistyped.isEmpty()) {
-            return mistyped;
-        }
+        ConfigEntries before =
+                current == null ? ConfigEntries.EMPTY : current.content().entries();
         ConfigSnapshot<T> snapshot = new ConfigSnapshot<>(
                 value,
-                proposal.source().revision(),
-                proposal.origin(),
-                entries.differenceTo(before),
-                proposal.matched().keys(),
+                content.revision(),
+                origin,
+                content.entries().differenceTo(before),
                 usage.unknownKeys().keySet(),
+                usage.restartKeys(),
                 now());
-        current = new Current<>(proposal, snapshot);
+        current = new Current<>(content, snapshot);
         rejection = remaining;
-        listener.onAdopted(snapshot, proposal.source());
+        listener.onAdopted(snapshot, content);
         return List.of();
     }
 
     private void reject(long revision, Origin origin, List<String> reasons) {
-        ConfigWatcher.Rejection before = rejection;
-        ConfigWatcher.Rejection refused = new ConfigWatcher.Rejection(revision, origin, reasons, now());
+        Rejection before = rejection;
+        Rejection refused = new Rejection(revision, origin, reasons, now());
         boolean isKnown = before != null
                 && before.revision() == revision
                 && before.origin() == origin

@@ -10,15 +10,14 @@ import java.util.TreeSet;
  * A configuration at one revision, decoded and validated.
  *
  * @param value the decoded value
- * @param revision the revision of the last commit that changed the configuration; 0 if nothing is published. All
- *     instances see the same revision of a publish, and {@link ConfigPublisher#rollbackTo} accepts it
+ * @param revision its number, counted from 1; 0 if nothing is published. {@link ConfigUpdate#rollbackTo} accepts it
  * @param origin where the watcher read it
  * @param changedKeys the keys that were added, removed or modified since the snapshot before, in order and relative to
- *     the configuration. All keys in the first snapshot of a watcher or a listener; empty if a commit wrote the same
+ *     the configuration. All keys in the first snapshot of a watcher or a listener; empty if a publish wrote the same
  *     values again
- * @param overriddenKeys the keys that an operator's override file has set; empty unless the origin is
- *     {@link Origin#OVERRIDE_FILE}
  * @param ignoredKeys the keys that the codec does not know, in order. They may be meant for another release
+ * @param restartKeys the keys whose values the application uses only after a restart, as the codec has
+ *     {@linkplain ConfigCodec.KeyReport#needsRestart reported} them
  * @param loadedAt the time at which this process read it, by the watcher's {@linkplain ConfigWatcher.Builder#clock
  *     clock}; for display
  */
@@ -27,40 +26,34 @@ public record ConfigSnapshot<T>(
         long revision,
         Origin origin,
         Set<String> changedKeys,
-        Set<String> overriddenKeys,
         Set<String> ignoredKeys,
+        Set<String> restartKeys,
         Instant loadedAt) {
 
     /** Copies the sets. */
     public ConfigSnapshot {
         changedKeys = Collections.unmodifiableSet(new TreeSet<>(changedKeys));
-        overriddenKeys = Set.copyOf(overriddenKeys);
+        restartKeys = Collections.unmodifiableSet(new TreeSet<>(restartKeys));
         ignoredKeys = Collections.unmodifiableSet(new TreeSet<>(ignoredKeys));
     }
 
     ConfigSnapshot<T> withOrigin(Origin other) {
-        return new ConfigSnapshot<>(value, revision, other, changedKeys, overriddenKeys, ignoredKeys, loadedAt);
+        return new ConfigSnapshot<>(value, revision, other, changedKeys, ignoredKeys, restartKeys, loadedAt);
     }
 
     ConfigSnapshot<T> withChangedKeys(Set<String> keys) {
-        return new ConfigSnapshot<>(value, revision, origin, keys, overriddenKeys, ignoredKeys, loadedAt);
+        return new ConfigSnapshot<>(value, revision, origin, keys, ignoredKeys, restartKeys, loadedAt);
     }
 
     /** The source of a snapshot. */
     public enum Origin {
-        /** The backend. */
+        /** The backend: the published revision, or an earlier one if the watcher refuses that. */
         BACKEND,
         /**
          * The file that keeps the last good snapshot, because the backend could not be reached at the start, or had no
          * newer valid revision.
          */
         LAST_GOOD_FILE,
-        /** An operator's file, which overrides single keys of any other origin. */
-        OVERRIDE_FILE,
-
-        /** An earlier revision, because the watcher refused the published one and had no snapshot to keep. */
-        HISTORY,
-
         /** A revision for some instances only. If it is withdrawn, a snapshot with a smaller revision follows. */
         CANARY
     }

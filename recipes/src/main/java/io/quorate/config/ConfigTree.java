@@ -3,102 +3,84 @@ package io.quorate.config;
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
-import java.util.Collection;
+import io.quorate.config.ConfigPublisher.Overview;
+import io.quorate.spi.Snapshot;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
- * The entries of a configuration's subtree at one revision.
+ * The subtree of a configuration at one moment.
  *
- * <p>The value of the root, the {@link Head}, names the slot that contains the current keys. Children of the root that
- * begin with a dot are slots. The entries of other slots belong to a publish in progress, or to an old one. Without a
- * head, for example in a tree that another tool has created, the keys are below the root itself. Entries without a
- * value are only parents.
- *
- * @param rootEntry the entry of the root, or null if it does not exist
- * @param all all entries below the root
+ * <p>The children whose names begin with a dot are Quorate's: the {@link Head}, the candidates that publishers ask the
+ * instances to check, and one entry for each running rollout. Sessions own the last two kinds. All other entries are a
+ * plain tree that another tool has written. It counts as revision 0.
  */
-record ConfigTree(Key root, @Nullable Entry rootEntry, Head head, SortedMap<Key, Entry> all) {
+record ConfigTree(Key root, SortedMap<Key, Entry> entries) {
 
-    private static final String SLOT_PREFIX = ".";
+    static final String HEAD = ".head";
+    static final String CANDIDATE = ".candidate-";
+    static final String ROLLOUT = ".rollout-";
+
+    static ConfigTree of(Snapshot snapshot) {
+        SortedMap<Key, Entry> entries = new TreeMap<>();
+        snapshot.entries().forEach(entry -> entries.put(entry.key(), entry));
+        return new ConfigTree(snapshot.prefix(), entries);
+    }
+
+    Optional<Entry> headEntry() {
+        return Optional.ofNullable(entries.get(root.child(HEAD)));
+    }
 
     /**
-     * Returns the tree of the entries at and below a root.
+     * Returns the head, without a canary whose rollout has ended.
      *
-     * @throws io.quorate.config.InvalidConfigException if the head cannot be read
+     * @throws InvalidConfigException if the head cannot be read
      */
-    static ConfigTree of(Key root, Collection<Entry> entries) {
-        SortedMap<Key, Entry> all = new TreeMap<>();
-        entries.forEach(entry -> all.put(entry.key(), entry));
-        Entry rootEntry = all.remove(root);
-        Head head = Optional.ofNullable(rootEntry)
-                .flatMap(Entry::optionalValue)
-                .flatMap(value -> Head.parse(root, value))
-                .orElse(Head.NONE);
-        return new ConfigTree(root, rootEntry, head, all);
+    Head head() {
+        Head head = headEntry().map(Head::parse).orElse(Head.NONE);
+        boolean stands = head.rollout().isEmpty()
+                || owned(ROLLOUT).anyMatch(entry -> entry.key().name().equals(head.rollout()));
+        return stands ? head : head.withoutCanary();
     }
 
-    /** Returns the parent of the keys in a slot. */
-    Key base(String slot) {
-        return slot.equals(Head.IN_PLACE) ? root : root.child(slot);
+    /** Returns the entries of one kind that sessions own. */
+    Stream<Entry> owned(String kind) {
+        return entries.values().stream()
+                .filter(entry -> entry.isSessionOwned()
+                        && entry.key().isChildOf(root)
+                        && entry.key().name().startsWith(kind));
     }
 
-    /** Returns the current entries by their keys relative to the configuration. */
-    SortedMap<String, Entry> current() {
-        SortedMap<String, Entry> current = new TreeMap<>();
-        Key base = base(head.slot());
-        for (Entry entry : all.values()) {
-            if (entry.value() != null
-                    && !entry.key().equals(base)
-                    && slotOf(entry.key()).equals(head.slot())) {
-                current.put(relative(base, entry.key()), entry);
+    /** Returns the keys of the plain tree. Without any, the value of the root is a document. */
+    ConfigEntries plain() {
+        Map<String, Bytes> values = new TreeMap<>();
+        for (Entry entry : entries.values()) {
+            String key = entry.key().equals(root)
+                    ? ""
+                    : entry.key().toString().substring(root.toString().length() + 1);
+            if (!key.startsWith(".")) {
+                entry.optionalValue().ifPresent(value -> values.put(key, value));
             }
         }
-        return current;
+        Bytes document = values.remove("");
+        return values.isEmpty() && document != null && document.size() > 0
+                ? ConfigEntries.of(Map.of(ConfigEntries.DOCUMENT, document))
+                : ConfigEntries.of(values);
     }
 
-    /** Returns the configuration that readers see. */
-    ConfigPublisher.Content content() {
-        SortedMap<String, Entry> current = current();
-        return new ConfigPublisher.Content(revision(current.values()), ConfigEntries.of(values(current)));
-    }
-
-    /**
-     * Returns the revision of the last commit that changed the current entries, except for deletions without a publish.
-     */
-    private long revision(Collection<Entry> current) {
-        long revision = head.number() == 0 || rootEntry == null ? 0 : rootEntry.modRevision();
-        for (Entry entry : current) {
-            revision = Math.max(revision, entry.modRevision());
+    /** Returns what tools list; empty if nothing is stored. */
+    Optional<Overview> overview() {
+        if (headEntry().isEmpty() && plain().isEmpty()) {
+            return Optional.empty();
         }
-        // A restore writes the root last.
-        boolean isAsRestored = head.restoredRevision() > 0 && rootEntry != null && revision == rootEntry.modRevision();
-        return isAsRestored ? head.restoredRevision() : revision;
-    }
-
-    /** Returns the slot of a key below the root. */
-    String slotOf(Key key) {
-        String first = relative(root, key);
-        int slash = first.indexOf('/');
-        first = slash < 0 ? first : first.substring(0, slash);
-        return first.startsWith(SLOT_PREFIX) ? first : Head.IN_PLACE;
-    }
-
-    /** Returns whether a relative key has the form of a slot. */
-    static boolean isReserved(String relative) {
-        return relative.startsWith(SLOT_PREFIX);
-    }
-
-    private static Map<String, Bytes> values(SortedMap<String, Entry> entries) {
-        Map<String, Bytes> values = new TreeMap<>();
-        entries.forEach((key, entry) -> entry.optionalValue().ifPresent(value -> values.put(key, value)));
-        return values;
-    }
-
-    private static String relative(Key base, Key key) {
-        return key.toString().substring(base.toString().length() + 1);
+        try {
+            Head head = head();
+            return Optional.of(new Overview(head.published(), head.canary()));
+        } catch (InvalidConfigException e) {
+            return Optional.of(new Overview(0, Optional.empty()));
+        }
     }
 }

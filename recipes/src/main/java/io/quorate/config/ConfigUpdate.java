@@ -3,7 +3,10 @@ package io.quorate.config;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
+import io.quorate.InvalidKeyException;
 import io.quorate.internal.PlainText;
+import io.quorate.internal.Printable;
+import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -11,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,14 +24,15 @@ import java.util.function.Consumer;
 /**
  * A change to publish: keys to set, keys to remove, and the revision that it is based on. Immutable.
  *
- * <p>Keys are relative to the configuration. They follow the grammar of {@link io.quorate.Key}, and their first segment
- * must not begin with a dot. The publisher checks that.
+ * <p>A key is any text of 1 to 1,024 characters without control characters. The publisher checks that.
  */
 public final class ConfigUpdate {
 
-    /** The number of publications that the history keeps. */
-    public static final int HISTORY_LIMIT = 20;
+    /** The number of revisions that the history keeps, unless an update {@linkplain #keepHistory sets} another one. */
+    public static final int DEFAULT_HISTORY = 20;
 
+    private static final int MAX_HISTORY = 1000;
+    private static final int MAX_KEY = 1024;
     private static final int MAX_AUTHOR = 128;
     private static final int MAX_COMMENT = 1024;
 
@@ -54,6 +59,9 @@ public final class ConfigUpdate {
         Optional<Duration> checkTimeout = Optional.empty();
         Set<String> laterKeys = new TreeSet<>();
         Optional<CanaryTarget> canary = Optional.empty();
+        OptionalInt historyLimit = OptionalInt.empty();
+        String rollout = "";
+        boolean continuesRollout;
 
         Parts copy() {
             Parts copy = new Parts();
@@ -68,6 +76,9 @@ public final class ConfigUpdate {
             copy.checkTimeout = checkTimeout;
             copy.laterKeys.addAll(laterKeys);
             copy.canary = canary;
+            copy.historyLimit = historyLimit;
+            copy.rollout = rollout;
+            copy.continuesRollout = continuesRollout;
             return copy;
         }
     }
@@ -83,7 +94,10 @@ public final class ConfigUpdate {
         return new ConfigUpdate(new Parts());
     }
 
-    /** Returns an update that replaces the whole configuration. It removes all other keys. */
+    /**
+     * Returns an update that replaces the whole configuration, and so removes all other keys. If the published revision
+     * has exactly these keys and values, a publish {@linkplain ConfigPublisher.Publication#isChange() changes nothing}.
+     */
     public static ConfigUpdate replaceAll(ConfigEntries entries) {
         return basedOn(Base.NOTHING, 0)
                 .with(next -> entries.asMap().forEach((key, value) -> next.changes.put(key, Optional.of(value))));
@@ -98,7 +112,7 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Returns an update that publishes the running canary to all instances, as a new revision. Together with
+     * Returns an update that publishes the running canary to all instances, under the same number. Together with
      * {@link #asCanaryFor} or {@link #asCanaryForPercent}, it gives the canary to other instances instead.
      *
      * @param revision the revision of the canary. If that canary has ended, the publish fails with an
@@ -116,8 +130,8 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Returns an update that replaces the whole configuration by one document, such as JSON or YAML. Watch it with
-     * {@link ConfigWatcher.Builder#singleEntry}.
+     * Returns an update that replaces the whole configuration by one document, such as JSON or YAML, under the key
+     * {@value ConfigEntries#DOCUMENT}. See {@link #replaceAll}.
      */
     public static ConfigUpdate document(String text) {
         return replaceAll(ConfigEntries.ofText(Map.of(ConfigEntries.DOCUMENT, text)));
@@ -214,14 +228,15 @@ public final class ConfigUpdate {
 
     /**
      * Returns this update as a canary: only some instances check and run it, until you {@linkplain #promote promote} or
-     * {@linkplain ConfigPublisher#withdrawCanary withdraw} it. The whole configuration must fit into one value of the
-     * backend.
+     * {@linkplain ConfigPublisher#withdrawCanary withdraw} it. An instance leaves the canary when its session ends,
+     * such as at a restart.
      *
-     * @param instances the owner names of running instances, as {@link ConfigPublisher#status()} shows them
+     * @param instances the owner names of running instances, as {@link ConfigPublisher#status()} shows them. If several
+     *     have the same name, give the session of one, such as {@code 0x1f}
      * @throws IllegalArgumentException if there is no name
      */
     public ConfigUpdate asCanaryFor(Collection<String> instances) {
-        return with(next -> next.canary = Optional.of(new CanaryTarget.Named(List.copyOf(instances))));
+        return asCanary(new CanaryTarget.Named(List.copyOf(instances)));
     }
 
     /**
@@ -231,7 +246,17 @@ public final class ConfigUpdate {
      * @throws IllegalArgumentException unless the share is between 1 and 100
      */
     public ConfigUpdate asCanaryForPercent(int percent) {
-        return with(next -> next.canary = Optional.of(new CanaryTarget.Share(percent)));
+        return asCanary(new CanaryTarget.Share(percent, true));
+    }
+
+    /**
+     * Returns this update with the number of revisions that the history keeps from now on, for all publishers.
+     *
+     * @throws IllegalArgumentException unless it is between 1 and 1,000
+     */
+    public ConfigUpdate keepHistory(int revisions) {
+        Bounds.requireBetween("the length of the history", revisions, 1, MAX_HISTORY);
+        return with(next -> next.historyLimit = OptionalInt.of(revisions));
     }
 
     /** Returns the keys to set, each with its value, and the keys to remove, each with none. */
@@ -264,6 +289,47 @@ public final class ConfigUpdate {
         parts.changes.forEach(
                 (key, value) -> value.ifPresentOrElse(set -> result.put(key, set), () -> result.remove(key)));
         return ConfigEntries.of(result);
+    }
+
+    ConfigUpdate asCanary(CanaryTarget target) {
+        return with(next -> next.canary = Optional.of(target));
+    }
+
+    /** Returns this update as a step of the rollout whose entry has a name. */
+    ConfigUpdate inRollout(String entry) {
+        return with(next -> next.rollout = entry);
+    }
+
+    /** Returns the promotion of the canary that this update has begun. */
+    ConfigUpdate promotion(long revision) {
+        return promote(revision).with(next -> {
+            next.checkTimeout = parts.checkTimeout;
+            next.continuesRollout = true;
+        });
+    }
+
+    /** Returns whether this is a step of a rollout after the first one. */
+    boolean continuesRollout() {
+        return parts.continuesRollout;
+    }
+
+    /** Refuses an invalid key before anything is sent. */
+    void requireValidKeys() {
+        parts.changes.forEach((key, value) -> {
+            if (value.isPresent() && (key.isEmpty() || key.length() > MAX_KEY || !Printable.isPrintable(key))) {
+                throw new InvalidKeyException(
+                        key, "a key has 1 to " + MAX_KEY + " characters, and no control characters", 0);
+            }
+        });
+    }
+
+    OptionalInt historyLimit() {
+        return parts.historyLimit;
+    }
+
+    /** Returns the name of the entry of the rollout that this update is a step of; empty for none. */
+    String rollout() {
+        return parts.rollout;
     }
 
     Base base() {

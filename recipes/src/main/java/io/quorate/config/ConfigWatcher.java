@@ -9,6 +9,7 @@ import io.quorate.Subscription;
 import io.quorate.Watcher;
 import io.quorate.internal.Printable;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.kit.Bounds;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Keeps a configuration up to date: holds the newest snapshot that decodes and that every validator accepts.
@@ -53,10 +55,10 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
     }
 
     /**
-     * Returns a builder with the defaults: many keys, no validators, no files.
+     * Returns a builder with the defaults: no validators, no health check, no file.
      *
-     * @param name one or more key segments, such as {@code shop/orders}: the configuration is the subtree at
-     *     {@code /config/shop~/orders}, which contains no other configuration
+     * @param name one or more key segments, such as {@code shop/orders}. Until the first publish, the watcher reads a
+     *     plain tree that another tool has written at {@code /config/shop~/orders}
      * @throws InvalidKeyException if the name breaks the grammar of keys
      */
     static <T> Builder<T> builder(String name, ConfigCodec<T> codec) {
@@ -77,7 +79,9 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
 
     /**
      * Registers a listener of snapshots that become current. Each snapshot arrives once and in order. While a listener
-     * is busy, the changes for this watcher are merged into one. If a listener throws, the client logs it.
+     * is busy, the changes for this watcher are merged into one. If a listener throws, the client logs it, and the
+     * status says that this instance has failed to apply the revision. The next call then includes the change that has
+     * failed.
      *
      * <p>The first call reports the current snapshot, as soon as there is one. A configuration has no empty state, so
      * {@link Watcher.Change#before()} is then the same snapshot, and all its keys count as
@@ -112,7 +116,8 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
      *
      * @param revision the refused revision; 0 for a file that could not be read
      * @param origin where the watcher read it
-     * @param reasons everything that is wrong with it, at least one reason. They never contain a {@link Secret}
+     * @param reasons everything that is wrong with it, at least one reason and at most 100. They never contain a
+     *     {@link Secret}
      * @param at the time of the rejection, by the watcher's {@linkplain Builder#clock clock}; for display
      */
     record Rejection(long revision, ConfigSnapshot.Origin origin, List<String> reasons, Instant at) {
@@ -137,54 +142,40 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
         private static final Duration MAX_TIME = Duration.ofDays(365);
 
         private final String name;
-        private final ConfigKeys keys;
         private final ConfigCodec<T> codec;
         private final List<Function<? super T, List<String>>> validators = new ArrayList<>();
-        private boolean singleEntry;
+        private Optional<Supplier<List<String>>> healthCheck = Optional.empty();
         private Optional<Path> lastGoodFile = Optional.empty();
-        private Optional<Path> overrideFile = Optional.empty();
-        private Duration overridePollInterval = Duration.ofSeconds(5);
         private Duration fallbackDelay = Duration.ofSeconds(2);
         private boolean publishStatus = true;
         private InstantSource clock = InstantSource.system();
 
         private Builder(String name, ConfigCodec<T> codec) {
             this.name = requireNonNull(name, "name");
-            this.keys = ConfigKeys.of(name);
+            RecipeKeys.of(ConfigPublisher.ROOT, name);
             this.codec = requireNonNull(codec, "codec");
         }
 
-        /** Sets whether the configuration is one document, such as JSON or YAML, and not many keys. */
-        public Builder<T> singleEntry(boolean value) {
-            this.singleEntry = value;
+        /**
+         * Sets the check that tells a {@linkplain ConfigPublisher#rollOut rollout} whether this instance is well. It
+         * returns everything that is wrong, in words for people and without secrets.
+         *
+         * <p>The callback executor calls it about once a second, and only while this instance runs a canary. The
+         * instance counts as unhealthy for the rest of that canary if the list is not empty, or if the check throws or
+         * takes longer than 10 seconds.
+         */
+        public Builder<T> healthCheck(Supplier<List<String>> check) {
+            this.healthCheck = Optional.of(requireNonNull(check, "check"));
             return this;
         }
 
         /**
          * Sets the file that keeps the last good snapshot, for a start without the backend. Only its owner can read it,
-         * because it may contain secrets. Its directory must exist, and two processes must not share a file.
+         * because it may contain secrets. Its directory must exist, and two processes must not share a file. The file
+         * names its backend and namespace, and a client of another one refuses it.
          */
         public Builder<T> lastGoodFile(Path value) {
             this.lastGoodFile = Optional.of(requireNonNull(value, "lastGoodFile"));
-            return this;
-        }
-
-        /**
-         * Sets the file in which an operator can override keys by hand: {@code key=value} lines as in a properties
-         * file, in UTF-8, or the document itself for a single entry. It need not exist.
-         */
-        public Builder<T> overrideFile(Path value) {
-            this.overrideFile = Optional.of(requireNonNull(value, "overrideFile"));
-            return this;
-        }
-
-        /**
-         * Sets how often the watcher checks whether the override file has changed; 1 millisecond to 365 days, 5 seconds
-         * by default.
-         */
-        public Builder<T> overridePollInterval(Duration value) {
-            this.overridePollInterval =
-                    Bounds.requireBetween("overridePollInterval", value, Duration.ofMillis(1), MAX_TIME);
             return this;
         }
 
@@ -199,8 +190,8 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
 
         /**
          * Sets whether {@link ConfigPublisher#status()} shows which revision this instance runs, and whether the
-         * instance checks updates before they are published; true by default. It costs a second watch, and three small
-         * writes for each revision.
+         * instance checks updates before they are published; true by default. It costs two small writes for each
+         * revision.
          */
         public Builder<T> publishStatus(boolean value) {
             this.publishStatus = value;
@@ -245,12 +236,10 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
                     host,
                     new ConfigSettings<>(
                             name,
-                            keys,
+                            ConfigKeys.of(host, name),
                             new CheckedCodec<>(codec, validators),
-                            singleEntry,
+                            healthCheck,
                             lastGoodFile,
-                            overrideFile,
-                            overridePollInterval,
                             fallbackDelay,
                             publishStatus,
                             clock));

@@ -1,80 +1,133 @@
 package io.quorate.config;
 
 import io.quorate.Bytes;
-import io.quorate.Key;
+import io.quorate.Entry;
+import io.quorate.SessionId;
+import io.quorate.config.ConfigPublisher.Canary;
 import io.quorate.config.internal.PortableConfig;
 import io.quorate.internal.PlainText;
 import io.quorate.recipe.Fields;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The value of the root of a published configuration.
+ * Names the revisions that are in use. Each change of a configuration is one commit that replaces the head as it was
+ * read. So a publish cannot pass a canary, and a late commit cannot overwrite a newer one.
  *
- * @param number the number of publishes so far
- * @param slot the child of the root that contains the keys; {@link #IN_PLACE} for the root itself
- * @param author the author of the last publish
- * @param comment the author's reason
- * @param restoredRevision the revision of the publish if the root comes from a backup, and so has another one; else 0
- * @param isEmpty whether the publish has removed all keys. Watchers refuse a configuration that is empty otherwise
+ * @param last the highest number that any revision has had
+ * @param history the published revisions that are kept, the oldest first and the current one last. It begins with 0,
+ *     the state before the first publish, until it is full
+ * @param limit the greatest length of the history
+ * @param rollout the name of the session-owned entry without which the canary does not count; empty if it needs none
  */
-record Head(long number, String slot, String author, String comment, long restoredRevision, boolean isEmpty) {
-
-    /** The slot of a configuration whose keys are directly below the root. */
-    static final String IN_PLACE = ".";
+record Head(long last, List<Long> history, int limit, Optional<Canary> canary, String rollout) {
 
     /** The head of a configuration that was never published. */
-    static final Head NONE = new Head(0, IN_PLACE, "", "");
+    static final Head NONE = new Head(0, List.of(0L), ConfigUpdate.DEFAULT_HISTORY, Optional.empty(), "");
 
-    private static final String HEADING = PortableConfig.HEAD;
     private static final Pattern ANY_VERSION = Pattern.compile("quorate configuration (\\d+)");
-    private static final Pattern SLOT = Pattern.compile("\\.|\\.\\d{12,18}-[\\w.-]{1,64}");
 
-    Head(long number, String slot, String author, String comment) {
-        this(number, slot, author, comment, 0, false);
+    long published() {
+        return history.get(history.size() - 1);
+    }
+
+    boolean keeps(long revision) {
+        return history.contains(revision) || isCanary(revision);
+    }
+
+    boolean isCanary(long revision) {
+        return canary.isPresent() && canary.get().revision() == revision;
+    }
+
+    /** Returns the head in which all instances run a revision. */
+    Head publish(long revision) {
+        List<Long> longer = new ArrayList<>(history);
+        longer.add(revision);
+        return new Head(Math.max(last, revision), longer, limit, Optional.empty(), "").keep(limit);
+    }
+
+    Head withCanary(Canary next, String nextRollout) {
+        return new Head(Math.max(last, next.revision()), history, limit, Optional.of(next), nextRollout);
+    }
+
+    Head withoutCanary() {
+        return new Head(last, history, limit, Optional.empty(), "");
+    }
+
+    /** Returns the head with another length of the history. */
+    Head keep(int length) {
+        List<Long> newest = history.subList(Math.max(0, history.size() - length), history.size());
+        return new Head(last, List.copyOf(newest), length, canary, rollout);
     }
 
     Bytes format() {
         Fields fields = new Fields()
-                .put("number", number)
-                .put("slot", slot)
-                .put("author", author)
-                .put("comment", comment);
-        if (isEmpty) {
-            fields.put("empty", 1);
-        }
-        return (restoredRevision == 0 ? fields : fields.put("revision", restoredRevision)).format(HEADING);
+                .put("last", last)
+                .put("history", join(history.stream()))
+                .put("limit", limit);
+        canary.ifPresent(running -> fields.put("canary", running.revision())
+                .put(PortableConfig.SESSIONS, join(running.instances().stream().map(SessionId::value)))
+                .put("author", running.author())
+                .put("comment", running.comment())
+                .put("rollout", rollout));
+        return fields.format(PortableConfig.HEAD);
     }
 
     /**
-     * Reads the value of a root; empty if no publisher has written it.
+     * Reads a head.
      *
-     * @throws InvalidConfigException if a newer version has written it or it is damaged, because the current slot is
-     *     unknown then
+     * @throws InvalidConfigException if a newer version has written it, or it is damaged
      */
-    static Optional<Head> parse(Key root, Bytes value) {
-        String heading = PlainText.of(value.toByteArray()).lines().findFirst().orElse("");
-        Matcher version = ANY_VERSION.matcher(heading);
-        if (!version.matches()) {
-            return Optional.empty();
-        }
-        if (!heading.equals(HEADING)) {
-            throw new InvalidConfigException(root + " has format " + version.group(1)
+    static Head parse(Entry entry) {
+        Bytes value = entry.optionalValue().orElse(Bytes.EMPTY);
+        Optional<Fields> fields = Fields.parse(PortableConfig.HEAD, value);
+        Matcher version = ANY_VERSION.matcher(PlainText.of(value.toByteArray()));
+        if (fields.isEmpty() && version.lookingAt()) {
+            throw new InvalidConfigException(entry.key() + " has format " + version.group(1)
                     + ", and this version of Quorate knows format 1; update this program");
         }
-        Fields fields = Fields.parse(HEADING, value).orElseThrow();
-        Head head = new Head(
-                fields.number("number"),
-                fields.find("slot").orElse(IN_PLACE),
-                fields.get("author"),
-                fields.get("comment"),
-                fields.number("revision"),
-                fields.number("empty") == 1);
-        if (head.number() <= 0 || !SLOT.matcher(head.slot()).matches()) {
-            throw new InvalidConfigException(
-                    "the value of " + root + " is damaged; restore it, or delete it and publish again");
+        return fields.flatMap(Head::read)
+                .orElseThrow(() -> new InvalidConfigException("the value of " + entry.key()
+                        + " is damaged; restore it, or delete the configuration and publish it again"));
+    }
+
+    private static Optional<Head> read(Fields fields) {
+        try {
+            String rollout = fields.get("rollout");
+            Optional<Canary> canary = fields.find("canary")
+                    .map(revision -> new Canary(
+                            Long.parseLong(revision),
+                            numbers(fields.get(PortableConfig.SESSIONS)).stream()
+                                    .map(SessionId::new)
+                                    .toList(),
+                            !rollout.isEmpty(),
+                            fields.get("author"),
+                            fields.get("comment")));
+            long last = fields.number("last");
+            List<Long> history = numbers(fields.get("history"));
+            int limit = Integer.parseInt(fields.get("limit"));
+            boolean isSound = !history.isEmpty()
+                    && history.size() <= limit
+                    && Stream.concat(history.stream(), canary.map(Canary::revision).stream())
+                            .allMatch(revision -> revision >= 0 && revision <= last);
+            return isSound ? Optional.of(new Head(last, history, limit, canary, rollout)) : Optional.empty();
+        } catch (NumberFormatException e) {
+            return Optional.empty();
         }
-        return Optional.of(head);
+    }
+
+    private static String join(Stream<Long> numbers) {
+        return numbers.map(String::valueOf).collect(Collectors.joining(","));
+    }
+
+    private static List<Long> numbers(String text) {
+        return text.isEmpty()
+                ? List.of()
+                : Stream.of(text.split(",", -1)).map(Long::valueOf).toList();
     }
 }

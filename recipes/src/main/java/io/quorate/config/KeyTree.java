@@ -1,15 +1,27 @@
 package io.quorate.config;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A tree of texts by path, which finds the texts that the decoder has not read. Used for one decoding. */
 final class KeyTree {
 
+    /** A segment in brackets, a segment without them, or an empty one between separators. */
+    private static final Pattern SEGMENT =
+            Pattern.compile("\\[([^\\]]*+)]|[^./\\[]++|\\[[^./]*+|(?<=^|[./])(?=[./]|$)");
+
     private final Map<String, KeyTree> children = new TreeMap<>();
+
+    /** The key as it was spelled; empty without a text. */
+    private String key = "";
+
     private @Nullable String text;
     private boolean read;
     private boolean known;
@@ -18,13 +30,26 @@ final class KeyTree {
     /** The list of valid names for children, for the message about an unknown key. */
     private String names = "";
 
-    /** Adds a text at a path that has none. */
-    void put(String path, String value) {
+    /** Splits a key at dots and slashes. A part in brackets is one segment, whatever it contains. */
+    static List<String> segments(String key) {
+        return SEGMENT.matcher(key)
+                .results()
+                .map(segment -> requireNonNullElse(segment.group(1), segment.group()))
+                .toList();
+    }
+
+    /** Adds the text of a key. Returns the key that has a text at that path already, if there is one. */
+    Optional<String> put(List<String> path, String spelled, String value) {
         KeyTree node = this;
-        for (String segment : path.split("/", -1)) {
+        for (String segment : path) {
             node = node.children.computeIfAbsent(segment, name -> new KeyTree());
         }
+        if (node.text != null) {
+            return Optional.of(node.key);
+        }
+        node.key = spelled;
         node.text = value;
+        return Optional.empty();
     }
 
     /** Returns the child with a valid name, or null if there is none. */
@@ -62,18 +87,13 @@ final class KeyTree {
         secret = true;
     }
 
-    /**
-     * Reports how the decoder has used each text.
-     *
-     * @param keyOf returns the key to report for a path
-     */
-    void report(UnaryOperator<String> keyOf, ConfigCodec.KeyReport keys) {
-        children.forEach((name, child) -> child.report(name, child.known ? "" : names, keyOf, keys));
+    /** Reports how the decoder has used each text. */
+    void report(ConfigCodec.KeyReport keys) {
+        report("", keys);
     }
 
-    private void report(String path, String hint, UnaryOperator<String> keyOf, ConfigCodec.KeyReport keys) {
+    private void report(String hint, ConfigCodec.KeyReport keys) {
         if (text != null) {
-            String key = keyOf.apply(path);
             if (!read) {
                 keys.unknown(key, "unknown key" + hint);
             } else if (secret) {
@@ -83,8 +103,7 @@ final class KeyTree {
             }
         }
         String hintForChild = names.isEmpty() ? hint : names;
-        children.forEach(
-                (name, child) -> child.report(path + "/" + name, child.known ? "" : hintForChild, keyOf, keys));
+        children.values().forEach(child -> child.report(child.known ? "" : hintForChild, keys));
     }
 
     static String join(String path, String name) {

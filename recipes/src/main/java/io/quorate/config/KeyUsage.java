@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.TreeSet;
 
 /** Collects how a codec uses the keys of one configuration. */
 final class KeyUsage implements ConfigCodec.KeyReport {
@@ -15,6 +15,7 @@ final class KeyUsage implements ConfigCodec.KeyReport {
     private final SortedMap<String, String> unknown = new TreeMap<>();
     private final Set<String> plain = new HashSet<>();
     private final Set<String> secret = new HashSet<>();
+    private final Set<String> restart = new TreeSet<>();
 
     @Override
     public void unknown(String key, String reason) {
@@ -31,21 +32,25 @@ final class KeyUsage implements ConfigCodec.KeyReport {
         secret.add(key);
     }
 
+    @Override
+    public void needsRestart(String key) {
+        restart.add(key);
+    }
+
     /** Returns the reason for each unknown key. */
     SortedMap<String, String> unknownKeys() {
         return unknown;
     }
 
-    /** Returns a problem for each unknown key that meets a condition. */
-    List<String> problems(Predicate<String> condition) {
+    /** Returns a problem for each unknown key. */
+    List<String> problems() {
         return unknown.keySet().stream()
-                .filter(condition)
                 .map(key -> key + ": " + unknown.get(key))
                 .toList();
     }
 
-    void forgetPlain(Set<String> keys) {
-        plain.removeAll(keys);
+    Set<String> restartKeys() {
+        return restart;
     }
 
     boolean isPlain(String key) {

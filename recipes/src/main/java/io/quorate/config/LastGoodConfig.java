@@ -1,22 +1,22 @@
 package io.quorate.config;
 
+import io.quorate.config.ConfigPublisher.Content;
 import io.quorate.internal.LastGoodFile;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 
-/** Keeps the last good state of one configuration in a file: the revision and the entries. */
+/** Keeps the last good revision of one configuration in a file. */
 final class LastGoodConfig {
 
     private final LastGoodFile file;
 
     /** Names the file of a configuration. Reads and writes nothing yet. */
-    LastGoodConfig(Path path, String name) {
-        this.file = new LastGoodFile(path, "configuration", name);
+    LastGoodConfig(Path path, String name, String backend) {
+        this.file = new LastGoodFile(path, "configuration", name, backend);
     }
 
     /**
@@ -25,17 +25,16 @@ final class LastGoodConfig {
      * @return empty if there is none
      * @throws IOException if it cannot be read or used, with the reason
      */
-    Optional<ConfigPublisher.Content> read() throws IOException {
+    Optional<Content> read() throws IOException {
         Optional<byte[]> state = file.read();
         if (state.isEmpty()) {
             return Optional.empty();
         }
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(state.get()));
-        try {
-            return Optional.of(new ConfigPublisher.Content(in.readLong(), ContentForm.read(in.readAllBytes())));
-        } catch (IOException e) {
-            throw file.otherFormat();
-        }
+        byte[] bytes = state.get();
+        int start = Math.min(Long.BYTES, bytes.length);
+        StoredRevision stored = StoredRevision.parse(Arrays.copyOfRange(bytes, start, bytes.length))
+                .orElseThrow(file::otherFormat);
+        return Optional.of(new Content(ByteBuffer.wrap(bytes).getLong(), stored.entries()));
     }
 
     /**
@@ -43,12 +42,21 @@ final class LastGoodConfig {
      *
      * @throws IOException if it cannot be written
      */
-    void write(ConfigPublisher.Content content) throws IOException {
-        ByteArrayOutputStream state = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(state)) {
-            out.writeLong(content.revision());
-            out.write(ContentForm.write(content.entries()));
-        }
-        file.write(state.toByteArray());
+    void write(Content content) throws IOException {
+        byte[] stored =
+                new StoredRevision(0, "", "", content.entries()).format().toByteArray();
+        file.write(ByteBuffer.allocate(Long.BYTES + stored.length)
+                .putLong(content.revision())
+                .put(stored)
+                .array());
+    }
+
+    /** Explains why the file could not be read. */
+    static String reason(Exception failure) {
+        // Such a message may consist of the file name only.
+        boolean hasNoReason = failure instanceof FileSystemException of && of.getReason() == null;
+        return hasNoReason || failure.getMessage() == null
+                ? failure + "; check that this process may read it"
+                : failure.getMessage();
     }
 }

@@ -1,275 +1,277 @@
 package io.quorate.config;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
-import io.quorate.CommitResult;
-import io.quorate.Entry;
+import io.quorate.Guard;
 import io.quorate.Key;
-import io.quorate.Op;
-import io.quorate.QuorateException;
+import io.quorate.SessionId;
+import io.quorate.TooLargeException;
+import io.quorate.config.ConfigPublisher.Canary;
+import io.quorate.config.ConfigPublisher.Content;
+import io.quorate.config.ConfigPublisher.Difference;
+import io.quorate.config.ConfigPublisher.Publication;
+import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Failures;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.spi.Capabilities;
-import io.quorate.spi.Listing;
-import io.quorate.spi.Read;
-import io.quorate.spi.Session;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
  * Publishes one update: reads the configuration, computes the new one, lets the instances check it, and commits it on
- * the condition that nothing has changed. Otherwise it starts again.
+ * the condition that the head has not changed. Otherwise it starts again, unless the call has ended.
  */
 final class Publish {
 
     private static final Logger log = EscapingLogger.of(Publish.class);
 
-    /**
-     * The number of attempts. If all fail, the reason is not another publisher but a tree that does not permit the
-     * change.
-     */
+    /** If so many attempts fail, the reason is not another publisher but entries that do not permit the change. */
     private static final int MAX_ATTEMPTS = 100;
 
-    private final RecipeContext context;
-    private final ConfigHistory reader;
-    private final Session session;
-    private final Capabilities limits;
-    private final ConfigKeys keys;
+    private final ConfigStore store;
     private final ConfigUpdate update;
-    private int attempts;
+    private final PublisherCall call;
 
-    /** The status entries of the instances that were silent in an earlier attempt, and are not awaited again. */
+    /** The tickets of the instances that were silent in an earlier attempt, and are not awaited again. */
     private final Set<Key> silent = ConcurrentHashMap.newKeySet();
 
-    Publish(RecipeContext context, ConfigHistory reader, ConfigUpdate update) {
-        this.context = context;
-        this.reader = reader;
-        this.session = reader.session();
-        this.limits = session.capabilities();
-        this.keys = reader.keys();
+    private int attempts;
+
+    Publish(ConfigStore store, ConfigUpdate update, PublisherCall call) {
+        this.store = store;
         this.update = update;
+        this.call = call;
     }
 
-    /**
-     * The configuration before and after the publish.
-     *
-     * @param base the entries that the update changes: those before it, or those of a rollback or a promotion
-     */
-    record Draft(
-            ConfigTree tree,
-            ConfigPublisher.Content before,
-            ConfigEntries base,
-            ConfigEntries after,
-            Head head,
-            List<Key> outdated) {}
-
     /** Checks the update unless it is forced, and publishes it. */
-    CompletableFuture<ConfigPublisher.Publication> begin() {
+    CompletableFuture<Publication> begin() {
         attempts++;
-        return read((draft, statuses) -> {
-            Optional<List<String>> canary = canaryInstances(draft, statuses);
-            if (update.isForced()) {
-                return write(draft, canary);
-            }
-            requireNoOtherCanary(draft);
-            return check(draft, statuses, canary).thenCompose(check -> {
-                if (!check.isAccepted()) {
-                    throw new ConfigRefusedException(check);
-                }
-                if (!check.silent().isEmpty()) {
-                    log.warn("Publishing configuration '{}' without all answers: {}", reader.name(), check);
-                }
-                // A later attempt brings its own check.
-                return write(draft, canary).thenApply(done -> done.check().isPresent() ? done : done.with(check));
-            });
-        });
+        return read().thenCompose(Attempt::publish)
+                .exceptionallyCompose(failure ->
+                        ConfigStore.isConflict(failure) && !isOutdatedUpdate(failure) && attempts < MAX_ATTEMPTS
+                                ? begin()
+                                : failedFuture(failure));
     }
 
     /** Checks the update, and publishes nothing. */
     CompletableFuture<ConfigCheck> checkOnly() {
-        return read((draft, statuses) -> check(draft, statuses, canaryInstances(draft, statuses)));
+        return read().thenCompose(attempt -> attempt.ask().thenApply(answers -> {
+            if (attempt.tree.headEntry().isEmpty() && !attempt.instances.isEmpty()) {
+                store.removeParents();
+            }
+            update.canary().ifPresent(target -> attempt.choose(target, answers));
+            return attempt.decide(answers);
+        }));
     }
 
-    private <R> CompletableFuture<R> read(BiFunction<Draft, Listing, CompletableFuture<R>> next) {
-        CompletableFuture<Listing> statuses = session.list(keys.status(), Listing.Content.ENTRIES, Read.LATEST);
-        CompletableFuture<Listing> history = session.list(keys.history(), Listing.Content.KEYS, Read.LATEST);
-        return reader.tree()
-                .thenCompose(tree ->
-                        base(tree).thenCombine(history, (base, records) -> draft(tree, base.entries(), records)))
-                .thenCombine(statuses, next)
-                .thenCompose(result -> result);
+    /** The commit never changes the root, so only the update's own condition names it. */
+    private boolean isOutdatedUpdate(Throwable failure) {
+        return Failures.cause(failure) instanceof CommitFailedException failed
+                && failed.key().equals(store.keys().root());
     }
 
-    private CompletableFuture<ConfigPublisher.Content> base(ConfigTree tree) {
+    private CompletableFuture<Attempt> read() {
+        CompletableFuture<List<InstanceEntry>> instances = store.instances();
+        CompletableFuture<List<Key>> revisions = store.revisionKeys();
+        return store.read(tree -> {
+            CompletableFuture<Content> published = published(tree);
+            return published
+                    .thenCombine(base(tree, published), Difference::new)
+                    .thenCompose(read -> instances.thenCombine(
+                            revisions, (running, kept) -> new Attempt(tree, read.from(), read.to(), running, kept)));
+        });
+    }
+
+    /** An update that does not build on a damaged revision can replace it. */
+    private CompletableFuture<Content> published(ConfigTree tree) {
+        long revision = tree.head().published();
+        return store.content(tree, revision).exceptionallyCompose(failure -> {
+            boolean mayReplace = update.base() != ConfigUpdate.Base.PUBLISHED
+                    && Failures.cause(failure) instanceof InvalidConfigException;
+            return mayReplace ? completedFuture(new Content(revision, ConfigEntries.EMPTY)) : failedFuture(failure);
+        });
+    }
+
+    private CompletableFuture<Content> base(ConfigTree tree, CompletableFuture<Content> published) {
+        long revision = update.baseRevision();
         return switch (update.base()) {
-            case PUBLISHED, NOTHING -> CompletableFuture.completedFuture(tree.content());
-            case HISTORY -> reader.contentAt(update.baseRevision());
+            case PUBLISHED, NOTHING -> published;
+            case HISTORY -> store.content(tree, revision);
             case CANARY ->
-                CompletableFuture.completedFuture(CanaryEntry.read(tree)
-                        .map(ConfigPublisher.Canary::content)
-                        .filter(content -> content.revision() == update.baseRevision())
-                        .orElseThrow(() -> new InvalidConfigException("revision " + update.baseRevision()
-                                + " is not the running canary; read the status again")));
+                tree.head().isCanary(revision)
+                        ? store.content(tree, revision)
+                        : failedFuture(new InvalidConfigException(
+                                "revision " + revision + " is not the running canary; read the status again"));
         };
     }
 
-    private Optional<List<String>> canaryInstances(Draft draft, Listing statuses) {
-        return update.canary()
-                .map(target -> target.choose(
-                        StatusEntry.instances(statuses).stream()
-                                .map(ConfigPublisher.Status.Instance::owner)
-                                .distinct()
-                                .sorted()
-                                .toList(),
-                        CanaryEntry.read(draft.tree())
-                                .map(ConfigPublisher.Canary::instances)
-                                .orElse(List.of())));
-    }
+    /** One attempt, on the state that it has read. */
+    private final class Attempt {
 
-    /** Keeps a publish from ending another operator's canary unnoticed. A rollback must not wait for that operator. */
-    private void requireNoOtherCanary(Draft draft) {
-        boolean mayEndIt = update.base() == ConfigUpdate.Base.HISTORY || update.base() == ConfigUpdate.Base.CANARY;
-        CanaryEntry.read(draft.tree())
-                .filter(canary -> !mayEndIt && !canary.content().entries().equals(draft.after()))
-                .ifPresent(canary -> {
-                    throw new InvalidConfigException("canary " + canary.revision() + " runs on " + canary.instances()
-                            + "; promote or withdraw it first");
-                });
-    }
+        private final ConfigTree tree;
+        private final Head head;
+        private final Content before;
+        private final ConfigEntries base;
+        private final ConfigEntries after;
+        private final Bytes stored;
+        private final List<InstanceEntry> instances;
+        private final List<Key> revisions;
 
-    private CompletableFuture<ConfigCheck> check(Draft draft, Listing statuses, Optional<List<String>> canary) {
-        Predicate<String> isAsked = owner -> canary.isEmpty() || canary.get().contains(owner);
-        Duration timeout =
-                update.checkTimeout().orElse(context.operationTimeout().dividedBy(2));
-        return new CheckRequest(context, session, keys, draft.after(), isAsked, silent)
-                .send(statuses, timeout)
-                .thenApply(answers -> answers.decide(update, draft));
-    }
-
-    private CompletableFuture<ConfigPublisher.Publication> write(Draft draft, Optional<List<String>> canary) {
-        if (canary.isEmpty()) {
-            return publish(draft);
-        }
-        return committed(session, CanaryEntry.write(draft, canary.get()), CanaryEntry.key(draft.tree()), draft.head())
-                .exceptionallyCompose(this::retryOrFail);
-    }
-
-    private Draft draft(ConfigTree tree, ConfigEntries base, Listing history) {
-        ConfigPublisher.Content before = tree.content();
-        update.expectedRevision().ifPresent(expected -> {
+        Attempt(ConfigTree tree, Content before, Content base, List<InstanceEntry> instances, List<Key> revisions) {
+            this.tree = tree;
+            this.head = tree.head();
+            this.before = before;
+            this.base = base.entries();
+            this.after = update.applyTo(base.entries());
+            this.stored = new StoredRevision(0, update.author(), update.comment(), after).format();
+            this.instances = instances;
+            this.revisions = revisions;
+            long expected = update.expectedRevision().orElse(before.revision());
             if (expected != before.revision()) {
-                throw CommitFailedException.unexpectedRevision(0, keys.root(), expected);
+                throw CommitFailedException.unexpectedRevision(0, store.keys().root(), expected);
             }
-        });
-        ConfigEntries after = update.applyTo(base);
-        after.asMap().forEach((key, value) -> limits.check(keys.root().resolve(key), value));
-        // The history outlives a configuration that an operator has deleted.
-        long last = history.keys().stream()
-                .mapToLong(key -> PublicationRecord.numberOf(key.name()))
-                .reduce(tree.head().number(), Math::max);
-        Head head = new Head(last + 1, tree.head().slot(), update.author(), update.comment(), 0, after.isEmpty());
-        long oldestKept = head.number() - ConfigUpdate.HISTORY_LIMIT + 1;
-        List<Key> outdated = history.keys().stream()
-                .filter(key -> isOutdated(PublicationRecord.numberOf(key.name()), oldestKept))
-                .limit(8)
-                .toList();
-        return new Draft(tree, before, base, after, head, outdated);
-    }
-
-    /**
-     * Entries of other programs have no number. They may have children, and their deletion would then fail the whole
-     * commit.
-     */
-    private static boolean isOutdated(long number, long oldestKept) {
-        return number >= 0 && number < oldestKept;
-    }
-
-    private CompletableFuture<ConfigPublisher.Publication> publish(Draft draft) {
-        InPlaceChange change = InPlaceChange.of(draft.tree(), draft.before(), draft.after());
-        byte[] content = ContentForm.write(draft.after());
-        Head head = draft.head();
-        Key recordKey = keys.history().child(PublicationRecord.nameOf(head.number()));
-        Bytes record =
-                new PublicationRecord(head.number(), head.author(), head.comment(), Optional.of(content)).format();
-        List<Op> ops = new ArrayList<>();
-        // The root comes first, because a key below it would create it as its parent.
-        ops.add(headChange(draft.tree(), head));
-        ops.addAll(change.ops());
-        CanaryEntry.removal(draft.tree()).ifPresent(ops::add);
-        ops.add(new Op.Create(recordKey, record, Op.Lifetime.PERSISTENT));
-        draft.outdated().forEach(key -> ops.add(new Op.Delete(key, Op.ANY_REVISION)));
-        boolean fits = ops.size() <= limits.maxCommitSize()
-                // The whole commit is one message, whose limit is hardly greater than that of one value.
-                && change.bytes() + record.size() <= limits.maxValueBytes();
-        if (!fits && draft.tree().rootEntry() == null) {
-            return createRootAndBegin();
+            int limit = store.session().capabilities().maxValueBytes();
+            if (stored.size() > limit) {
+                throw new TooLargeException(
+                        "bytes in the keys and values of configuration '" + store.name() + "'", limit, stored.size());
+            }
         }
-        CompletableFuture<ConfigPublisher.Publication> published = fits
-                ? committed(session, new Commit(List.of(), ops), recordKey, head)
-                : new StagedPublish(session, keys, draft, content).begin();
-        boolean leavesArchives =
-                !fits || draft.outdated().stream().anyMatch(key -> PublicationRecord.isArchived(key.name()));
-        return published
-                .whenComplete((publication, failure) -> {
-                    if (leavesArchives && failure == null) {
-                        new Clearing(session, keys).begin();
-                    }
-                })
-                .exceptionallyCompose(this::retryOrFail);
-    }
 
-    /**
-     * Creates the root before the first large publish. Otherwise the slot would create it as its parent, and the last
-     * commit, which expects the root as it was read, would fail after all keys have been sent.
-     */
-    private CompletableFuture<ConfigPublisher.Publication> createRootAndBegin() {
-        return session.commit(Commit.builder().create(keys.root(), null).build())
-                .handle((created, failure) -> failure == null ? begin() : retryOrFail(failure))
-                .thenCompose(published -> published);
-    }
+        CompletableFuture<Publication> publish() {
+            conflict().ifPresent(reason -> {
+                throw new InvalidConfigException(reason);
+            });
+            if (isAppliedAlready()) {
+                return commit(limited(), Optional.empty(), new Publication(before.revision(), false, Optional.empty()));
+            }
+            if (update.isForced()) {
+                return write(new Answers(List.of(), List.of()), Optional.empty());
+            }
+            return ask().thenCompose(answers -> {
+                requireSoundCanary(answers);
+                ConfigCheck check = decide(answers);
+                if (!check.isAccepted()) {
+                    throw new ConfigRefusedException(check);
+                }
+                if (!check.silent().isEmpty()) {
+                    log.warn("Publishing configuration '{}' without all answers: {}", store.name(), check);
+                }
+                return write(answers, Optional.of(check));
+            });
+        }
 
-    /** Commits, and reads the record in the same round trip to learn its time. */
-    static CompletableFuture<ConfigPublisher.Publication> committed(
-            Session session, Commit commit, Key recordKey, Head head) {
-        CompletableFuture<CommitResult> result = session.commit(commit);
-        CompletableFuture<Optional<Entry>> record = session.get(recordKey, Read.ANY);
-        Supplier<CompletableFuture<Optional<Entry>>> again = () -> session.get(recordKey, Read.ANY);
-        // The failure of the read must not become that of a publish that has happened.
-        return result.thenCompose(committed -> record.exceptionallyCompose(
-                        refusal -> Failures.retryUntilServed(session, again))
-                .exceptionally(failure -> Optional.empty())
-                .thenApply(entry -> new ConfigPublisher.Publication(
-                        committed.revision(),
-                        head.number(),
-                        head.author(),
-                        head.comment(),
-                        entry.map(Entry::createdAt).orElse(Instant.EPOCH),
-                        Optional.empty())));
-    }
+        /** Keeps a publish from ending another operator's canary. A rollback must not wait for that operator. */
+        private Optional<String> conflict() {
+            boolean mayEndIt = update.isForced()
+                    || update.base() == ConfigUpdate.Base.HISTORY
+                    || update.base() == ConfigUpdate.Base.CANARY;
+            return head.canary()
+                    .filter(canary -> !mayEndIt)
+                    .map(canary -> canary.isRollout()
+                            ? "the rollout of revision " + canary.revision() + " is running; wait, or withdraw it"
+                            : "canary " + canary.revision() + " is running; promote or withdraw it first");
+        }
 
-    static Op headChange(ConfigTree tree, Head head) {
-        Entry root = tree.rootEntry();
-        return root == null
-                ? new Op.Create(tree.root(), head.format(), Op.Lifetime.PERSISTENT)
-                : new Op.Update(tree.root(), head.format(), root.modRevision());
-    }
+        /** A damaged revision also reads as empty, so an empty update is always published. */
+        private boolean isAppliedAlready() {
+            return update.base() == ConfigUpdate.Base.NOTHING
+                    && before.revision() > 0
+                    && head.canary().isEmpty()
+                    && !after.isEmpty()
+                    && after.equals(before.entries());
+        }
 
-    private CompletableFuture<ConfigPublisher.Publication> retryOrFail(Throwable failure) {
-        QuorateException cause = Failures.of(failure);
-        return cause instanceof CommitFailedException && attempts < MAX_ATTEMPTS
-                ? begin()
-                : CompletableFuture.failedFuture(cause);
+        private CompletableFuture<Answers> ask() {
+            List<InstanceEntry> asked = instances.stream()
+                    .filter(entry ->
+                            update.canary().isEmpty() || update.canary().get().considers(entry.instance()))
+                    .toList();
+            Duration timeout = update.checkTimeout()
+                    .orElse(store.context().operationTimeout().dividedBy(2));
+            return call.untilEnd(new CheckRequest(store, after, asked, silent).send(timeout));
+        }
+
+        private ConfigCheck decide(Answers answers) {
+            return answers.decide(update, base, new Difference(before, new Content(0, after)), conflict());
+        }
+
+        /** A rollout continues only if each instance of its canary has just shown that it is alive and well. */
+        private void requireSoundCanary(Answers answers) {
+            if (update.continuesRollout()) {
+                if (!head.rollout().equals(update.rollout())) {
+                    // The operator has given the canary to other instances, and so has taken it over.
+                    throw new RolloutWithdrawnException(update.baseRevision(), "an operator has ended it");
+                }
+                List<Instance> known =
+                        instances.stream().map(InstanceEntry::instance).toList();
+                RolloutRun.problem(update.baseRevision(), canaryInstances(), answers.answering(), known)
+                        .ifPresent(problem -> {
+                            throw new RolloutWithdrawnException(update.baseRevision(), problem);
+                        });
+            }
+        }
+
+        private List<SessionId> canaryInstances() {
+            return head.canary()
+                    .filter(canary -> update.base() == ConfigUpdate.Base.CANARY)
+                    .map(Canary::instances)
+                    .orElse(List.of());
+        }
+
+        /** Prefers the instances that have answered, because a silent one may have been killed. */
+        private List<SessionId> choose(CanaryTarget target, Answers answers) {
+            List<Instance> running = instances.stream()
+                    .map(InstanceEntry::instance)
+                    .filter(instance ->
+                            answers.replies().isEmpty() || !answers.silent().contains(instance))
+                    .toList();
+            return target.choose(running, canaryInstances());
+        }
+
+        private CompletableFuture<Publication> write(Answers answers, Optional<ConfigCheck> check) {
+            boolean isNew = update.base() != ConfigUpdate.Base.CANARY || !after.equals(base);
+            // Revisions outlive a head that an operator has deleted by hand.
+            long number = isNew
+                    ? revisions.stream().mapToLong(ConfigKeys::numberOf).reduce(head.last(), Math::max) + 1
+                    : update.baseRevision();
+            Optional<Canary> kept = head.canary().filter(canary -> !isNew);
+            Head next = update.canary()
+                    .map(target -> limited()
+                            .withCanary(
+                                    new Canary(
+                                            number,
+                                            choose(target, answers),
+                                            !update.rollout().isEmpty(),
+                                            kept.map(Canary::author).orElse(update.author()),
+                                            kept.map(Canary::comment).orElse(update.comment())),
+                                    update.rollout()))
+                    .orElseGet(() -> limited().publish(number));
+            return commit(next, Optional.of(stored).filter(value -> isNew), new Publication(number, true, check));
+        }
+
+        private Head limited() {
+            return head.keep(update.historyLimit().orElse(head.limit()));
+        }
+
+        private CompletableFuture<Publication> commit(Head next, Optional<Bytes> revision, Publication result) {
+            if (!result.isChange() && next.equals(head)) {
+                return completedFuture(result);
+            }
+            Commit.Builder commit = store.replaceHead(tree, next, revisions);
+            revision.ifPresent(value -> commit.create(store.keys().revision(result.revision()), value));
+            if (update.base() == ConfigUpdate.Base.CANARY && !head.rollout().isEmpty()) {
+                // The end of a rollout does not change the head.
+                commit.guard(Guard.exists(store.keys().root().child(head.rollout())));
+            }
+            return call.commit(store.session(), commit.build()).thenApply(done -> result);
+        }
     }
 }

@@ -1,11 +1,8 @@
 package io.quorate.config;
 
-import io.quorate.Bytes;
 import io.quorate.internal.PlainText;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes a record from one entry for each component. */
@@ -31,22 +28,16 @@ final class RecordCodec<T extends Record> implements ConfigCodec<T> {
     @Override
     public T decode(ConfigEntries entries) {
         List<String> problems = new ArrayList<>();
-        KeyTree tree = tree(entries, new HashMap<>(), problems);
-        Object decoded = shape.read(tree, "", problems);
         KeyUsage usage = new KeyUsage();
-        tree.report(path -> path, usage);
-        problems.addAll(usage.problems(key -> true));
+        Object decoded = read(entries, usage, problems);
+        problems.addAll(usage.problems());
         return result(decoded, problems);
     }
 
     @Override
     public T decode(ConfigEntries entries, KeyReport keys) {
         List<String> problems = new ArrayList<>();
-        Map<String, String> spelled = new HashMap<>();
-        KeyTree tree = tree(entries, spelled, problems);
-        Object decoded = shape.read(tree, "", problems);
-        tree.report(path -> spelled.getOrDefault(path, path), keys);
-        return result(decoded, problems);
+        return result(read(entries, keys, problems), problems);
     }
 
     private T result(@Nullable Object decoded, List<String> problems) {
@@ -56,27 +47,21 @@ final class RecordCodec<T extends Record> implements ConfigCodec<T> {
         return type.cast(decoded);
     }
 
-    @Override
-    public String canonicalKey(String key) {
-        return shape.canonical(key.replace('.', '/'));
-    }
-
-    /** Builds the tree of the entries, and notes the key of each path in {@code spelled}. */
-    private KeyTree tree(ConfigEntries entries, Map<String, String> spelled, List<String> problems) {
+    private @Nullable Object read(ConfigEntries entries, KeyReport keys, List<String> problems) {
         KeyTree tree = new KeyTree();
-        for (Map.Entry<String, Bytes> entry : entries.asMap().entrySet()) {
-            String path = canonicalKey(entry.getKey());
-            String other = spelled.putIfAbsent(path, entry.getKey());
-            if (other != null) {
-                problems.add(path + ": occurs twice, as '" + other + "' and as '" + entry.getKey() + "'; remove one");
-                continue;
-            }
+        entries.asMap().forEach((key, value) -> {
+            List<String> path = new ArrayList<>(KeyTree.segments(key));
+            shape.respell(path);
             try {
-                tree.put(path, PlainText.decode(entry.getValue().toByteArray()));
+                tree.put(path, key, PlainText.decode(value.toByteArray()))
+                        .ifPresent(other -> problems.add(String.join("/", path) + ": occurs twice, as '" + other
+                                + "' and as '" + key + "'; remove one"));
             } catch (IllegalArgumentException e) {
-                problems.add(path + ": the value is not UTF-8");
+                problems.add(String.join("/", path) + ": the value is not UTF-8");
             }
-        }
-        return tree;
+        });
+        Object decoded = shape.read(tree, "", problems);
+        tree.report(keys);
+        return decoded;
     }
 }

@@ -28,15 +28,13 @@ sealed interface Shape {
     /** Returns the name of the type for messages. */
     String description();
 
-    /** Returns the main spelling of a path below this component. */
-    default String canonical(String path) {
-        return path;
-    }
+    /** Replaces the segments of a path below this component by the names of the components that they stand for. */
+    default void respell(List<String> path) {}
 
-    /** Returns the main spelling of a path that begins with any name, followed by the path of an element. */
-    private static String canonicalBelowAnyName(String path, Shape element) {
-        int slash = path.indexOf('/');
-        return slash < 0 ? path : path.substring(0, slash + 1) + element.canonical(path.substring(slash + 1));
+    private static void respellBelowFirst(List<String> path, Shape element) {
+        if (!path.isEmpty()) {
+            element.respell(path.subList(1, path.size()));
+        }
     }
 
     /** One text. A message never repeats it, because any value may contain a secret. */
@@ -89,8 +87,8 @@ sealed interface Shape {
         }
 
         @Override
-        public String canonical(String path) {
-            return element.canonical(path);
+        public void respell(List<String> path) {
+            element.respell(path);
         }
     }
 
@@ -139,8 +137,8 @@ sealed interface Shape {
         }
 
         @Override
-        public String canonical(String path) {
-            return canonicalBelowAnyName(path, element);
+        public void respell(List<String> path) {
+            respellBelowFirst(path, element);
         }
     }
 
@@ -165,8 +163,8 @@ sealed interface Shape {
         }
 
         @Override
-        public String canonical(String path) {
-            return canonicalBelowAnyName(path, element);
+        public void respell(List<String> path) {
+            respellBelowFirst(path, element);
         }
     }
 
@@ -174,17 +172,18 @@ sealed interface Shape {
      * A component of a record.
      *
      * @param defaultValue the text to decode if the key is missing, or null
+     * @param isNullable whether the component is null if it has neither a key nor a default
      */
-    record Component(Shape shape, @Nullable String defaultValue) {
+    record Component(Shape shape, @Nullable String defaultValue, boolean isNullable) {
 
         @Nullable
         Object read(@Nullable KeyTree node, String path, List<String> problems) {
             if (node != null || defaultValue == null) {
-                return shape.read(node, path, problems);
+                return node == null && isNullable ? null : shape.read(node, path, problems);
             }
             KeyTree standIn = new KeyTree();
-            standIn.put("default", defaultValue);
-            return shape.read(standIn.child("default"), path, problems);
+            standIn.put(List.of(), path, defaultValue);
+            return shape.read(standIn, path, problems);
         }
     }
 
@@ -226,15 +225,14 @@ sealed interface Shape {
         }
 
         @Override
-        public String canonical(String path) {
-            int slash = path.indexOf('/');
-            String first = slash < 0 ? path : path.substring(0, slash);
-            String name = KeySpelling.nameOf(first, components.keySet());
-            Component component = components.get(name);
-            if (slash < 0 || component == null) {
-                return name + path.substring(first.length());
+        public void respell(List<String> path) {
+            if (!path.isEmpty()) {
+                path.set(0, KeySpelling.nameOf(path.get(0), components.keySet()));
+                Component component = components.get(path.get(0));
+                if (component != null) {
+                    respellBelowFirst(path, component.shape());
+                }
             }
-            return name + "/" + component.shape().canonical(path.substring(slash + 1));
         }
     }
 }

@@ -9,6 +9,19 @@ import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -17,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Derives the {@link Shape} of a record from its type. */
 final class Shapes {
@@ -55,7 +69,8 @@ final class Shapes {
         String where = type.getSimpleName() + "." + component.getName();
         Shape shape = ofType(component.getGenericType(), where);
         DefaultValue standard = component.getAnnotation(DefaultValue.class);
-        Shape.Component made = new Shape.Component(shape, standard == null ? null : standard.value());
+        Shape.Component made =
+                new Shape.Component(shape, standard == null ? null : standard.value(), isNullable(component));
         if (standard != null) {
             // An invalid default is a mistake in the program, not in the configuration.
             List<String> problems = new ArrayList<>();
@@ -65,6 +80,15 @@ final class Shapes {
             }
         }
         return made;
+    }
+
+    /** Accepts the annotation of any library that keeps it at run time. They differ in where they put it. */
+    private static boolean isNullable(RecordComponent component) {
+        return !component.getType().isPrimitive()
+                && Stream.of(component, component.getAnnotatedType(), component.getAccessor())
+                        .flatMap(element -> Arrays.stream(element.getAnnotations()))
+                        .anyMatch(annotation ->
+                                annotation.annotationType().getSimpleName().equals("Nullable"));
     }
 
     private static Constructor<?> constructor(Class<?> type, List<Class<?>> parameters) {
@@ -155,6 +179,19 @@ final class Shapes {
         add(all, "a text", text -> text, String.class);
         add(all, "a URI", text -> URI.create(text.strip()), URI.class);
         add(all, "a duration, such as 30s, 250ms or PT30S", Durations::parse, Duration.class);
+        addTime(all, "an instant, such as 2030-12-24T18:00:00Z", Instant::parse, Instant.class);
+        addTime(all, "a date, such as 2030-12-24", LocalDate::parse, LocalDate.class);
+        addTime(all, "a time, such as 18:00", LocalTime::parse, LocalTime.class);
+        addTime(all, "a time, such as 18:00+01:00", OffsetTime::parse, OffsetTime.class);
+        addTime(all, "a date and time, such as 2030-12-24T18:00", LocalDateTime::parse, LocalDateTime.class);
+        addTime(all, "a date and time, such as 2030-12-24T18:00+01:00", OffsetDateTime::parse, OffsetDateTime.class);
+        addTime(all, "a date and time, such as 2030-12-24T18:00Z[UTC]", ZonedDateTime::parse, ZonedDateTime.class);
+        addTime(all, "a time zone, such as Europe/Paris", ZoneId::of, ZoneId.class);
+        addTime(all, "an offset, such as +01:00", ZoneOffset::of, ZoneOffset.class);
+        addTime(all, "a period, such as P1M", Period::parse, Period.class);
+        addTime(all, "a year", Year::parse, Year.class);
+        addTime(all, "a month, such as 2030-12", YearMonth::parse, YearMonth.class);
+        addTime(all, "a day, such as --12-24", MonthDay::parse, MonthDay.class);
         add(all, "a size, such as 10MiB or 4096", DataSize::parse, DataSize.class);
         add(all, "a text", Secret::of, Secret.class);
         return Map.copyOf(all);
@@ -165,6 +202,11 @@ final class Shapes {
         for (Class<?> type : types) {
             all.put(type, new Shape.Scalar(description, parser, type == Secret.class));
         }
+    }
+
+    private static void addTime(
+            Map<Class<?>, Shape.Scalar> all, String description, Shape.Scalar.Parser parser, Class<?> type) {
+        add(all, description, text -> parser.parse(text.strip()), type);
     }
 
     private static boolean parseBoolean(String text) {

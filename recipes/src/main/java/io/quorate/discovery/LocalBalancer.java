@@ -39,7 +39,8 @@ final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements Ser
             RecipeContext context, String name, Key group, BalancerSettings settings, CloseMarker marker) {
         super(context, "service", name, group, new ServiceProjection(group, marker));
         this.marker = marker;
-        this.file = settings.lastGoodFile().map(path -> new ServiceFile(path, name, context.callbackExecutor()));
+        this.file = settings.lastGoodFile()
+                .map(path -> new ServiceFile(path, name, context.backendAddress(), context.callbackExecutor()));
         this.fallbackDelay = settings.fallbackDelay();
         // Clients that start together must not make the same choices.
         this.random = new StripedRandom(context.ticker().nanos()

@@ -37,8 +37,8 @@ final class ServiceFile {
 
     private final AtomicReference<@Nullable ServiceSnapshot> unwritten = new AtomicReference<>();
 
-    ServiceFile(Path path, String name, Executor executor) {
-        this.file = new LastGoodFile(path, "service", name);
+    ServiceFile(Path path, String name, String backend, Executor executor) {
+        this.file = new LastGoodFile(path, "service", name, backend);
         this.name = name;
         this.writer = new SerialExecutor("the last good file of service '" + name + "'", executor);
     }

@@ -29,9 +29,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Keeps the last good state of one thing, such as a configuration, in a file: the name, the state, and a SHA-256 over
- * both. Each write replaces the file by a rename, so a crash leaves the old file or the new one. Only its owner can
- * read it.
+ * Keeps the last good state of one thing, such as a configuration, in a file: the name, the backend, the state, and a
+ * SHA-256 over all. Each write replaces the file by a rename, so a crash leaves the old file or the new one. Only its
+ * owner can read it.
  *
  * <p>The checksum detects damage but no forgery. Therefore this class refuses a file that other users may write.
  */
@@ -45,25 +45,28 @@ public final class LastGoodFile {
     private final Path path;
     private final String kind;
     private final String name;
+    private final String backend;
     private boolean tidied;
 
     /**
      * Creates it. Reads and writes nothing yet.
      *
      * @param kind the kind of thing, in a word, such as {@code configuration}
+     * @param backend the backend and the namespace that the state comes from
      */
-    public LastGoodFile(Path path, String kind, String name) {
+    public LastGoodFile(Path path, String kind, String name, String backend) {
         this.path = path;
         this.kind = kind;
         this.name = name;
+        this.backend = printable(backend);
     }
 
     /**
      * Reads the state.
      *
      * @return empty if there is no file
-     * @throws IOException if the file cannot be read, is incomplete or altered, belongs to another thing, or other
-     *     users may write it
+     * @throws IOException if the file cannot be read, is incomplete or altered, belongs to another thing or backend, or
+     *     other users may write it
      */
     public Optional<byte[]> read() throws IOException {
         byte[] bytes;
@@ -138,6 +141,7 @@ public final class LastGoodFile {
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeUTF(heading());
             out.writeUTF(name);
+            out.writeUTF(backend);
             out.write(state);
         }
         return bytes.toByteArray();
@@ -146,16 +150,21 @@ public final class LastGoodFile {
     private byte[] parse(byte[] body) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(body));
         String whose;
+        String source;
         try {
             if (!in.readUTF().equals(heading())) {
                 throw otherFormat();
             }
             whose = in.readUTF();
+            source = in.readUTF();
         } catch (EOFException | UTFDataFormatException e) {
             throw otherFormat();
         }
         if (!whose.equals(name)) {
             throw refused("it belongs to " + kind + " '" + whose + "'");
+        }
+        if (!source.equals(backend)) {
+            throw refused("it comes from " + source + ", but this client uses " + backend);
         }
         return in.readAllBytes();
     }

@@ -6,6 +6,7 @@ import io.quorate.QuorateListener;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
+import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Ticker;
@@ -43,6 +44,12 @@ public interface RecipeContext extends RecipeHost {
 
     /** Returns how long a blocking operation without a timeout of its own waits for the backend. */
     Duration operationTimeout();
+
+    /**
+     * Returns the {@linkplain Backend#address() address of the backend} and the namespace, without a connection. A file
+     * that outlives the process stores it, so that a client of other data can refuse that file.
+     */
+    String backendAddress();
 
     // ---- the backend
 

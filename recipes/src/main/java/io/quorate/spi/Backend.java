@@ -39,6 +39,16 @@ public interface Backend extends AutoCloseable {
     Capabilities capabilities();
 
     /**
+     * Returns a text that tells this service from others, such as its hosts and its database. It needs no connection,
+     * contains no secret, and stays the same when the process restarts. A last good file stores it, so that the file of
+     * a staging system is refused in production. The default is empty, which tells nothing apart.
+     */
+    @ForAuthors
+    default String address() {
+        return "";
+    }
+
+    /**
      * Describes the service for health checks and display: members, roles, leader, latency.
      *
      * <p>The answer may be out of date when it arrives. It never fails because the service is down; an unreachable

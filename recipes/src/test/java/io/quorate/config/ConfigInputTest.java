@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The builder of a watcher and an update refuse invalid values at once. */
 final class ConfigInputTest {
@@ -20,14 +22,13 @@ final class ConfigInputTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> builder.fallbackDelay(Duration.ofNanos(-1)))
                 .withMessageStartingWith("fallbackDelay must be between PT0S and PT8760H");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> builder.overridePollInterval(ChronoUnit.FOREVER.getDuration()))
-                .withMessageStartingWith("overridePollInterval must be between PT0.001S and PT8760H");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> builder.overridePollInterval(Duration.ZERO))
-                .withMessageStartingWith("overridePollInterval must be between PT0.001S and PT8760H");
-        assertThatCode(() -> builder.fallbackDelay(Duration.ZERO).overridePollInterval(Duration.ofMillis(1)))
-                .doesNotThrowAnyException();
+        assertThatCode(() -> builder.fallbackDelay(Duration.ZERO)).doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "0", "101%", "1,", "1;2", "-1", "one", "1.5%"})
+    void malformedStepsOfARolloutAreRefused(String steps) {
+        assertThatIllegalArgumentException().isThrownBy(() -> Rollout.inSteps(steps));
     }
 
     @Test

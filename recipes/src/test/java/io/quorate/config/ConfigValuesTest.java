@@ -1,11 +1,10 @@
 package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,7 +16,7 @@ final class ConfigValuesTest {
 
     @Test
     void entriesAndSecretsAreComparedButNeverShown() {
-        ConfigEntries other = ENTRIES.overriddenBy(ConfigEntries.ofText(Map.of("password", "hunter3")));
+        ConfigEntries other = ConfigEntries.ofText(Map.of("password", "hunter3", "suffix", ""));
 
         assertThat(ENTRIES).isEqualTo(ConfigEntries.of(ENTRIES.asMap())).isNotEqualTo(other);
         assertThat(ENTRIES).hasSameHashCodeAs(ConfigEntries.of(ENTRIES.asMap())).doesNotHaveSameHashCodeAs(other);
@@ -28,16 +27,13 @@ final class ConfigValuesTest {
     }
 
     @Test
-    void storedContentThatIsCutOrExtendedIsRefused() throws IOException {
-        byte[] stored = ContentForm.write(ENTRIES);
+    void storedRevisionThatIsCutOrExtendedIsRefused() {
+        StoredRevision revision = new StoredRevision(0, "ana", "spring", ENTRIES);
+        byte[] stored = revision.format().toByteArray();
 
         for (int length = 0; length <= stored.length + 1; length++) {
-            byte[] read = Arrays.copyOf(stored, length);
-            if (length == stored.length) {
-                assertThat(ContentForm.read(read)).isEqualTo(ENTRIES);
-            } else {
-                assertThatThrownBy(() -> PublicationRecord.decode(read)).hasMessageContaining("is damaged");
-            }
+            assertThat(StoredRevision.parse(Arrays.copyOf(stored, length)))
+                    .isEqualTo(length == stored.length ? Optional.of(revision) : Optional.empty());
         }
     }
 

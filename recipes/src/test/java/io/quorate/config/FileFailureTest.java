@@ -11,9 +11,7 @@ final class FileFailureTest {
 
     @Test
     void messageThatOnlyNamesTheFileIsExplained() {
-        assertThat(FileFailure.problems(new AccessDeniedException("/etc/shop.last-good")))
-                .singleElement()
-                .asString()
+        assertThat(LastGoodConfig.reason(new AccessDeniedException("/etc/shop.last-good")))
                 .contains("AccessDenied")
                 .contains("/etc/shop.last-good")
                 .contains("may read it");
@@ -21,8 +19,8 @@ final class FileFailureTest {
 
     @Test
     void messageWithAReasonIsUnchanged() {
-        assertThat(FileFailure.problems(new IOException("it is torn"))).containsExactly("it is torn");
-        assertThat(FileFailure.problems(new FileSystemException("/a", null, "Is a directory")))
-                .containsExactly("/a: Is a directory");
+        assertThat(LastGoodConfig.reason(new IOException("it is torn"))).isEqualTo("it is torn");
+        assertThat(LastGoodConfig.reason(new FileSystemException("/a", null, "Is a directory")))
+                .isEqualTo("/a: Is a directory");
     }
 }

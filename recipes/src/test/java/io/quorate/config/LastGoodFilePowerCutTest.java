@@ -46,7 +46,7 @@ final class LastGoodFilePowerCutTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             for (int steps = 0; steps < MORE_STEPS_THAN_A_WRITE_HAS; steps++) {
                 PowerCutDisk disk = new PowerCutDisk(new SplittableRandom(seed));
-                new LastGoodConfig(disk.path("shop"), "shop").write(content(1));
+                new LastGoodConfig(disk.path("shop"), "shop", "staging").write(content(1));
                 boolean written = isWritten(disk, content(2), steps);
 
                 Optional<ConfigPublisher.Content> found = restart(disk, "later-" + seed + "-" + steps);
@@ -68,7 +68,7 @@ final class LastGoodFilePowerCutTest {
     private static boolean isWritten(PowerCutDisk disk, ConfigPublisher.Content content, int steps) throws IOException {
         disk.cutAfter(steps);
         try {
-            new LastGoodConfig(disk.path("shop"), "shop").write(content);
+            new LastGoodConfig(disk.path("shop"), "shop", "staging").write(content);
             return true;
         } catch (PowerCutDisk.PowerCut e) {
             return false;
@@ -79,7 +79,7 @@ final class LastGoodFilePowerCutTest {
     private Optional<ConfigPublisher.Content> restart(PowerCutDisk disk, String run) throws IOException {
         Path restarted = Files.createDirectory(directory.resolve(run));
         disk.restartIn(restarted);
-        LastGoodConfig file = new LastGoodConfig(restarted.resolve("shop"), "shop");
+        LastGoodConfig file = new LastGoodConfig(restarted.resolve("shop"), "shop", "staging");
         Optional<ConfigPublisher.Content> found = file.read();
         file.write(content(3));
         assertThat(file.read()).contains(content(3));

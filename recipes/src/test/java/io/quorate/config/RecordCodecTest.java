@@ -8,11 +8,17 @@ import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.Period;
+import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +93,37 @@ final class RecordCodecTest {
         all.put("timeouts/read", "5m");
         all.put("pools/main/maxSize", "2");
         return all;
+    }
+
+    @Test
+    void partInBracketsIsOneKeyOfAMap() {
+        record Hosts(Map<String, Integer> hosts, List<String> zones) {}
+
+        assertThat(ConfigCodec.ofRecord(Hosts.class)
+                        .decode(ConfigEntries.ofText(
+                                Map.of("hosts[https://example.org]", "1", "hosts.[a.b]", "2", "zones[0]", "eu"))))
+                .isEqualTo(new Hosts(Map.of("https://example.org", 1, "a.b", 2), List.of("eu")));
+    }
+
+    @Test
+    void datesAndTimesHaveTheirIsoForms() {
+        record Sale(Instant from, LocalDate day, LocalTime opens, ZoneId zone, Period period) {}
+        Map<String, String> texts = Map.of(
+                "from", "2030-12-24T18:00:00Z", "day", "2030-12-24", "opens", "09:30 ", "zone", "UTC", "period", "P1M");
+
+        assertThat(ConfigCodec.ofRecord(Sale.class).decode(ConfigEntries.ofText(texts)))
+                .hasToString("Sale[from=2030-12-24T18:00:00Z, day=2030-12-24, opens=09:30, zone=UTC, period=P1M]");
+    }
+
+    @Test
+    void nullableComponentMayBeMissing() {
+        record Proxy(String host) {}
+        record Client(@Nullable Integer retries, @Nullable Proxy proxy) {}
+        ConfigCodec<Client> codec = ConfigCodec.ofRecord(Client.class);
+
+        assertThat(codec.decode(ConfigEntries.EMPTY)).isEqualTo(new Client(null, null));
+        assertThat(codec.decode(ConfigEntries.ofText(Map.of("retries", "2", "proxy.host", "a"))))
+                .isEqualTo(new Client(2, new Proxy("a")));
     }
 
     @Test

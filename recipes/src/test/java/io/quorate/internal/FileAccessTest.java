@@ -19,7 +19,7 @@ final class FileAccessTest {
     @Test
     void onlyTheGroupsOfThisProcessMayShareAFile(@TempDir Path directory) throws IOException {
         Path path = directory.resolve("prices");
-        LastGoodFile file = new LastGoodFile(path, "configuration", "prices");
+        LastGoodFile file = new LastGoodFile(path, "configuration", "prices", "staging");
         file.write(new byte[1]);
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
         assertThat(file.read()).isPresent();

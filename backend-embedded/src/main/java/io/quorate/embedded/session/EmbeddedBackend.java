@@ -41,6 +41,7 @@ public final class EmbeddedBackend implements Backend {
     private static final Logger log = EscapingLogger.of(EmbeddedBackend.class);
 
     final FrontEnd frontEnd;
+    private final String address;
     private final Supplier<BackendView> view;
     private final Supplier<CompletableFuture<@Nullable QuorateException>> start;
     private final Consumer<EmbeddedBackend> onClose;
@@ -59,6 +60,7 @@ public final class EmbeddedBackend implements Backend {
      * Creates a client.
      *
      * @param frontEnd the sessions of this process
+     * @param address the result of {@link #address()}
      * @param view describes the ensemble
      * @param start called before each session is opened. The session fails if the future completes, on any thread, with
      *     the reason why the ensemble cannot start. A client of an ensemble that others start gives a future that never
@@ -67,10 +69,12 @@ public final class EmbeddedBackend implements Backend {
      */
     public EmbeddedBackend(
             FrontEnd frontEnd,
+            String address,
             Supplier<BackendView> view,
             Supplier<CompletableFuture<@Nullable QuorateException>> start,
             Consumer<EmbeddedBackend> onClose) {
         this.frontEnd = frontEnd;
+        this.address = address;
         this.view = view;
         this.start = start;
         this.onClose = onClose;
@@ -152,6 +156,11 @@ public final class EmbeddedBackend implements Backend {
     @Override
     public Capabilities capabilities() {
         return CAPABILITIES;
+    }
+
+    @Override
+    public String address() {
+        return address;
     }
 
     @Override

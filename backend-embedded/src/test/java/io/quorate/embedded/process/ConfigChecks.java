@@ -1,19 +1,19 @@
 package io.quorate.embedded.process;
 
-import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.config.ConfigEntries;
 import io.quorate.embedded.sim.Oracle;
+import io.quorate.embedded.sim.StoredConfig;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * N10: checks that each watcher of the configuration showed only committed revisions, complete and in order, and
  * finally the last one.
  */
 final class ConfigChecks {
-
-    private static final Key ROOT = Key.of("/config").resolve(ConfigSightings.NAME);
 
     private final Oracle oracle;
     private final List<String> violations = new ArrayList<>();
@@ -61,16 +61,13 @@ final class ConfigChecks {
         }
     }
 
+    /** The history may have dropped the revision since, so this looks for the index that created it. */
     private String committedAt(long revision) {
-        List<String> values = new ArrayList<>();
-        for (String name : ConfigSightings.KEYS) {
-            Entry entry = oracle.entryAt(ROOT.resolve(name), Math.min(revision, oracle.lastIndex()));
-            Bytes value = entry == null ? null : entry.value();
-            String text = value == null ? "-" : value.utf8();
-            if (!values.contains(text)) {
-                values.add(text);
-            }
+        Key key = StoredConfig.keyOf(ConfigSightings.NAME, revision);
+        Entry entry = oracle.entryAt(key, oracle.firstShowing(key, 0, oracle.lastIndex(), Objects::nonNull));
+        if (entry == null) {
+            return revision == 0 ? ConfigSightings.valuesOf(ConfigEntries.EMPTY) : "not committed";
         }
-        return String.join(",", values);
+        return ConfigSightings.valuesOf(StoredConfig.of(entry).entries());
     }
 }

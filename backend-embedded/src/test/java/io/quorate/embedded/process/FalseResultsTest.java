@@ -7,6 +7,7 @@ import io.quorate.Key;
 import io.quorate.embedded.process.ClientOperation.Outcome;
 import io.quorate.embedded.sim.Oracle;
 import io.quorate.embedded.sim.PropertyViolated;
+import io.quorate.embedded.sim.StoredConfig;
 import io.quorate.embedded.tree.NodeChange;
 import io.quorate.embedded.tree.NodeKind;
 import io.quorate.embedded.tree.Result;
@@ -15,6 +16,9 @@ import io.quorate.embedded.tree.TxnCodec;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RecordType;
 import io.quorate.linearizability.testing.VersionedStore;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -285,17 +289,26 @@ class FalseResultsTest {
     }
 
     @Test
-    void uncommittedConfigurationIsDetected() {
-        write(
-                new NodeChange.Created("/config", bytes("c"), NodeKind.CONTAINER, 0, false),
-                new NodeChange.Created("/config/shop", bytes("c"), NodeKind.CONTAINER, 0, false),
-                new NodeChange.Created("/config/shop/b", bytes("c"), NodeKind.CONTAINER, 0, false),
-                new NodeChange.Created("/config/shop/a", bytes("x"), NodeKind.PERSISTENT, 0, false),
-                new NodeChange.Created("/config/shop/b/c", bytes("x"), NodeKind.PERSISTENT, 0, false),
-                new NodeChange.Created("/config/shop/d", bytes("x"), NodeKind.PERSISTENT, 0, false));
-        assertThat(seen("! seen 4 -", "! seen 5 x")).isEmpty();
-        assertThat(seen("! seen 5 -,x")).hasSize(1);
-        assertThat(seen("! seen 5 x", "! seen 4 -")).hasSize(1);
+    void uncommittedConfigurationIsDetected() throws IOException {
+        ByteArrayOutputStream revision = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(revision)) {
+            out.writeBytes(StoredConfig.HEADING);
+            out.writeLong(0);
+            out.writeUTF("author");
+            out.writeUTF("comment");
+            out.writeInt(ConfigSightings.KEYS.size());
+            for (String key : ConfigSightings.KEYS) {
+                out.writeUTF(key);
+                out.writeInt(1);
+                out.writeBytes("x");
+            }
+        }
+        create(NodeKind.PERSISTENT, "/config-revisions/shop/1", revision.toString(StandardCharsets.UTF_8));
+
+        assertThat(seen("! seen 0 -", "! seen 1 x")).isEmpty();
+        assertThat(seen("! seen 1 -,x")).hasSize(1);
+        assertThat(seen("! seen 2 -")).hasSize(1);
+        assertThat(seen("! seen 1 x", "! seen 0 -")).hasSize(1);
     }
 
     @Test

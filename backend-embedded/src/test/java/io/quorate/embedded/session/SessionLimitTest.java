@@ -30,7 +30,11 @@ class SessionLimitTest {
                 Duration.ofSeconds(1),
                 new HeapBudget(1L << 30));
         return new EmbeddedBackend(
-                frontEnd, () -> new BackendView("test", false, List.of()), CompletableFuture::new, client -> {});
+                frontEnd,
+                "test",
+                () -> new BackendView("test", false, List.of()),
+                CompletableFuture::new,
+                client -> {});
     }
 
     @Test

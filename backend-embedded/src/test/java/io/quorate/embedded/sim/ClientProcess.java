@@ -86,7 +86,11 @@ public final class ClientProcess {
     /** Returns a new client of the ensemble that runs in this process. */
     public Backend newBackend() {
         return new EmbeddedBackend(
-                frontEnd, () -> new BackendView("simulated", true, List.of()), CompletableFuture::new, client -> {});
+                frontEnd,
+                "simulated",
+                () -> new BackendView("simulated", true, List.of()),
+                CompletableFuture::new,
+                client -> {});
     }
 
     /** Returns a new event loop of this process that belongs to no session. */

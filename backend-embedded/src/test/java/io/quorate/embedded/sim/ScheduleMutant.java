@@ -10,6 +10,7 @@ import io.quorate.mutation.testing.Mutation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.PrimitiveIterator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -101,7 +102,7 @@ record ScheduleMutant(String name, Kind kind, List<Mutation> mutations, String f
     }
 
     /**
-     * Tries a pinned seed, and then so many seeds from 1 on. Returns the first detection, or null.
+     * Tries a pinned seed, and then so many schedules that have the workload. Returns the first detection, or null.
      *
      * @throws AssertionError if the schedule that fails with the mutant also fails without it
      */
@@ -109,8 +110,14 @@ record ScheduleMutant(String name, Kind kind, List<Mutation> mutations, String f
     Detection search(long pinned, int schedules) throws IOException, ReflectiveOperationException {
         MutatedClasses classes =
                 mutations.isEmpty() ? null : MutatedClasses.with(mutations, Quorate.class, EmbeddedEnsemble.class);
-        LongStream others = LongStream.rangeClosed(1, schedules).filter(seed -> seed != pinned);
-        for (long seed : LongStream.concat(LongStream.of(pinned), others).toArray()) {
+        LongStream others = LongStream.iterate(1, seed -> seed + 1)
+                .filter(seed -> kind != Kind.RECIPES || new RecipeRun(seed).hasWorkload(only))
+                .limit(schedules)
+                .filter(seed -> seed != pinned);
+        PrimitiveIterator.OfLong seeds =
+                LongStream.concat(LongStream.of(pinned), others).iterator();
+        while (seeds.hasNext()) {
+            long seed = seeds.nextLong();
             String violation = classes == null
                     ? violation(kind.name(), flaw, only, seed)
                     : (String) classes.call(ScheduleMutant.class, "violation", kind.name(), flaw, only, seed);

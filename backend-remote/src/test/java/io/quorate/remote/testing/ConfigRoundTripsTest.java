@@ -30,8 +30,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Counts the frames that it takes to load a configuration and to follow its changes, compared with Curator's cache on
- * the same tree in the same run.
+ * Counts the frames that it takes to load a configuration and to follow its changes, compared with Curator's cache on a
+ * tree with the same keys in the same run.
  */
 @Gate
 class ConfigRoundTripsTest {
@@ -49,24 +49,35 @@ class ConfigRoundTripsTest {
     }
 
     @Test
-    void loadOf131NodesTakesFiveRequestsAndAChangeOfAnyNumberOfKeysOne() throws Exception {
+    void loadAndChangeTakeAFewRequestsForAnyNumberOfKeys() throws Exception {
         // The root, ten groups and 120 leaves.
-        publish("counted", groups(10, 12));
+        Map<String, String> content = groups(10, 12);
+        Map<String, String> burst = groups(10, 5);
+        burst.replaceAll((key, value) -> "burst");
+        publish("published", content);
+        writeTree("plain", content);
         Counts ours;
         Counts ourChange;
         Counts ourBurst;
+        Counts ourTree;
         try (ZooKeeperProxy proxy = proxy();
-                Quorate client = openQuorate(proxy.connectString(), Key.of("counted"))) {
+                Quorate client = openQuorate(proxy.connectString(), Key.of("published"))) {
             client.context().session().get(10, TimeUnit.SECONDS);
             Recording load = proxy.startCounting();
             ConfigWatcher<ConfigEntries> watcher = rawWatcher().start(client);
             assertThat(watcher.await(Duration.ofSeconds(10)).value().size()).isEqualTo(120);
             ours = load.stop();
-
-            ourChange = counted(proxy, watcher, ConfigUpdate.create().set("g3/k3", "one"), "g3/k3", "one");
-            Map<String, String> burst = new TreeMap<>(groups(10, 5));
-            burst.replaceAll((key, value) -> "burst");
-            ourBurst = counted(proxy, watcher, ConfigUpdate.create().setAll(burst), "g9/k4", "burst");
+            ourChange = counted(proxy, watcher, Map.of("g3/k3", "one"));
+            ourBurst = counted(proxy, watcher, burst);
+        }
+        try (ZooKeeperProxy proxy = proxy();
+                Quorate client = openQuorate(proxy.connectString(), Key.of("plain"))) {
+            client.context().session().get(10, TimeUnit.SECONDS);
+            Recording load = proxy.startCounting();
+            ConfigWatcher<ConfigEntries> watcher = rawWatcher().start(client);
+            // Curator gives each group an empty value, which counts as a key.
+            assertThat(watcher.await(Duration.ofSeconds(10)).value().size()).isEqualTo(130);
+            ourTree = load.stop();
         }
         Counts theirs;
         Counts theirChange;
@@ -74,55 +85,52 @@ class ConfigRoundTripsTest {
         try (ZooKeeperProxy proxy = proxy();
                 CuratorFramework curator = openCurator(proxy.connectString())) {
             Recording load = proxy.startCounting();
-            try (CuratorCache cache = loaded(curator, "/counted/config/app")) {
+            try (CuratorCache cache = loaded(curator, "/plain/config/app")) {
                 theirs = load.stop();
                 assertThat(cache.size()).isEqualTo(131);
-                theirChange = counted(proxy, cache, Map.of("g3/k3", "two"));
-                Map<String, String> burst = new TreeMap<>(groups(10, 5));
-                burst.replaceAll((key, value) -> "burst of two");
+                theirChange = counted(proxy, cache, Map.of("g3/k3", "one"));
                 theirBurst = counted(proxy, cache, burst);
             }
         }
+        System.out.printf(Locale.ROOT, "%nrequests (round trips)     | Quorate | CuratorCache%n");
+        print("load of 120 keys", ours, theirs);
+        print("load of a plain tree", ourTree, theirs);
+        print("change of one key", ourChange, theirChange);
+        print("change of 50 keys at once", ourBurst, theirBurst);
+
+        assertThat(ours.requests()).as(ours.toString()).isLessThanOrEqualTo(5);
+        assertThat(ourTree.requests()).as(ourTree.toString()).isLessThanOrEqualTo(5);
+        // The head, and the revision that it names.
+        assertThat(ourChange.requests()).as(ourChange.toString()).isEqualTo(2);
+        assertThat(ourBurst.requests()).as(ourBurst.toString()).isEqualTo(2);
+        assertThat(theirs.requests()).as("the baseline is what we say it is").isEqualTo(263);
+        assertThat(theirChange.requests()).as(theirChange.toString()).isEqualTo(1);
+        assertThat(theirBurst.requests()).as(theirBurst.toString()).isEqualTo(50);
+    }
+
+    private static void print(String what, Counts ours, Counts theirs) {
         System.out.printf(
                 Locale.ROOT,
-                "%nrequests (round trips)     | Quorate | CuratorCache%nload of 131 nodes          | %d (%d) | %d (%d)%n"
-                        + "change of one key          | %d (%d) | %d (%d)%nchange of 50 keys at once  | %d (%d) | %d (%d)%n",
+                "%-26s | %d (%d) | %d (%d)%n",
+                what,
                 ours.requests(),
                 ours.roundTrips(),
                 theirs.requests(),
-                theirs.roundTrips(),
-                ourChange.requests(),
-                ourChange.roundTrips(),
-                theirChange.requests(),
-                theirChange.roundTrips(),
-                ourBurst.requests(),
-                ourBurst.roundTrips(),
-                theirBurst.requests(),
-                theirBurst.roundTrips());
-
-        assertThat(ours.requests()).as(ours.toString()).isLessThanOrEqualTo(5);
-        // All notifications of a commit come before the reply to what the first of them made the watch ask, which
-        // covers the whole of a small tree.
-        assertThat(ourChange.requests()).as(ourChange.toString()).isEqualTo(1);
-        assertThat(ourBurst.requests()).as(ourBurst.toString()).isEqualTo(1);
-        assertThat(theirs.requests()).as("the baseline is what we say it is").isEqualTo(263);
-        // The key, and the root with the number of the publication.
-        assertThat(theirChange.requests()).as(theirChange.toString()).isEqualTo(2);
-        assertThat(theirBurst.requests()).as(theirBurst.toString()).isEqualTo(51);
+                theirs.roundTrips());
     }
 
-    /** Prints how long both take for 10,000 leaves. How fast a machine is, is nothing to assert. */
+    /** Prints how long both take for a plain tree of 10,000 leaves. How fast a machine is, is nothing to assert. */
     @Full
     @Test
     void loadOfTenThousandLeavesIsMeasuredBesideCurators() throws Exception {
-        publish("many", groups(100, 100));
+        writeTree("many", groups(100, 100));
         try (Quorate client = openQuorate(requireNonNull(servers).connectString(), Key.of("many"));
                 CuratorFramework curator = openCurator(requireNonNull(servers).connectString())) {
             client.context().session().get(10, TimeUnit.SECONDS);
             String tree = "/many/config/app";
             long start = System.nanoTime();
             ConfigWatcher<ConfigEntries> watcher = rawWatcher().start(client);
-            assertThat(watcher.await(Duration.ofSeconds(60)).value().size()).isEqualTo(10_000);
+            assertThat(watcher.await(Duration.ofSeconds(60)).value().size()).isEqualTo(10_100);
             long ours = System.nanoTime() - start;
             watcher.close();
             start = System.nanoTime();
@@ -139,40 +147,44 @@ class ConfigRoundTripsTest {
         }
     }
 
-    private static Counts counted(
-            ZooKeeperProxy proxy, ConfigWatcher<ConfigEntries> watcher, ConfigUpdate update, String key, String value)
+    /** Counts the requests of a watcher after a publish, until it runs the new revision. */
+    private static Counts counted(ZooKeeperProxy proxy, ConfigWatcher<?> watcher, Map<String, String> update)
             throws Exception {
         Recording recording = proxy.startCounting();
-        try (Quorate publisher = openQuorate(requireNonNull(servers).connectString(), Key.of("counted"))) {
-            publisher.configPublisher("app").publish(update);
-        }
-        await().until(() -> watcher.current().value().text(key).orElse("").equals(value));
+        long revision = publish("published", update);
+        await().until(() -> watcher.current().revision() == revision);
         return recording.stop();
     }
 
-    /** Counts what a cache of Curator asks for after a publish, until it has all of it. */
+    /** Counts the requests of Curator's cache after a change of the tree, until it has all of it. */
     private static Counts counted(ZooKeeperProxy proxy, CuratorCache cache, Map<String, String> update)
             throws Exception {
         Recording recording = proxy.startCounting();
-        publish("counted", update);
+        writeTree("plain", update);
         await().until(() -> update.entrySet().stream()
-                .allMatch(entry -> cache.get("/counted/config/app/" + entry.getKey())
+                .allMatch(entry -> cache.get("/plain/config/app/" + entry.getKey())
                         .map(node -> new String(node.getData(), UTF_8).equals(entry.getValue()))
                         .orElse(false)));
         return recording.stop();
     }
 
-    private static void publish(String namespace, Map<String, String> content) throws Exception {
+    private static long publish(String namespace, Map<String, String> content) throws Exception {
         try (Quorate client = openQuorate(requireNonNull(servers).connectString(), Key.of(namespace))) {
-            // In pieces that fit into one commit each, so that all of it is in place and nothing else is beside it.
-            ConfigUpdate update = ConfigUpdate.create();
-            int count = 0;
+            return client.configPublisher("app")
+                    .publish(ConfigUpdate.create().setAll(content))
+                    .revision();
+        }
+    }
+
+    /** Writes a node for each key, as users of Curator do. */
+    private static void writeTree(String namespace, Map<String, String> content) throws Exception {
+        try (CuratorFramework curator = openCurator(requireNonNull(servers).connectString())) {
             for (Map.Entry<String, String> entry : content.entrySet()) {
-                update = update.set(entry.getKey(), entry.getValue());
-                if (++count % 100 == 0 || count == content.size()) {
-                    client.configPublisher("app").publish(update);
-                    update = ConfigUpdate.create();
-                }
+                String path = "/" + namespace + "/config/app/" + entry.getKey();
+                curator.create()
+                        .orSetData()
+                        .creatingParentsIfNeeded()
+                        .forPath(path, entry.getValue().getBytes(UTF_8));
             }
         }
     }

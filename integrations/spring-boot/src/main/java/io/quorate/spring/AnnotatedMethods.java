@@ -46,6 +46,10 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
     private final Attributes attributes;
     private final LeasedCalls calls;
     private final Map<String, JobMethod> jobs = new ConcurrentHashMap<>();
+
+    /** Adds the job of each method with placeholders, unless it exists or is disabled. */
+    private final Map<List<?>, Runnable> changeableJobs = new ConcurrentHashMap<>();
+
     private final Map<String, LeaderOnlyWork> leaderOnly = new ConcurrentHashMap<>();
     private final Map<Class<?>, Set<Method>> methods = new ConcurrentHashMap<>();
     private final Map<BeanMethod, List<Advisor>> guards = new ConcurrentHashMap<>();
@@ -82,6 +86,12 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
     /** Returns the methods that run once for each due time. */
     Collection<JobMethod> jobs() {
         return jobs.values();
+    }
+
+    /** Replaces the jobs whose properties have changed. */
+    void resolveJobsAgain() {
+        jobs.values().removeIf(JobMethod::isOutdated);
+        changeableJobs.values().forEach(Runnable::run);
     }
 
     /** Returns the methods that only the leader runs, by the name of the leadership. */
@@ -204,14 +214,27 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
 
     private void addJob(String beanName, Object bean, Method method) {
         ClusterScheduled annotation = AnnotatedElementUtils.findMergedAnnotation(method, ClusterScheduled.class);
-        if (annotation == null || JobMethod.isDisabled(annotation, attributes)) {
+        if (annotation == null) {
+            return;
+        }
+        if (JobMethod.hasPlaceholders(annotation)) {
+            changeableJobs.putIfAbsent(
+                    List.of(beanName, method), () -> addJob(beanName, bean, method, annotation, true));
+        }
+        addJob(beanName, bean, method, annotation, false);
+    }
+
+    private void addJob(String beanName, Object bean, Method method, ClusterScheduled annotation, boolean isChange) {
+        if (JobMethod.isDisabled(annotation, attributes)) {
             return;
         }
         requireClient();
         String name = recipeName(annotation.name());
         JobMethod other = jobs.get(name);
         if (other == null) {
-            requireNotStarted();
+            if (!isChange) {
+                requireNotStarted();
+            }
             jobs.put(
                     name,
                     new JobMethod(
@@ -222,7 +245,7 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
                             attributes,
                             calls.current()));
         } else {
-            // Spring Cloud initializes a bean again when it rebinds its properties.
+            // A refresh initializes a bean again when it rebinds its properties.
             MethodRules.refuse(
                     !other.is(beanName, method), "two methods are the job '" + name + "'; rename this one or " + other);
         }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.quorate.config.Secret;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -27,7 +28,9 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.ClassUtils;
 import org.springframework.validation.FieldError;
+import org.springframework.validation.ObjectError;
 import org.springframework.validation.Validator;
 
 /**
@@ -43,32 +46,36 @@ record BindingUse(
         List<Validator> validators,
         ConversionService conversion,
         boolean isExact,
-        boolean isNeededAtStart)
+        PropertyUse.Reader reader)
         implements PropertyUse {
 
     @Override
-    public List<String> tryWith(ConfigurableEnvironment environment, Observer observer) {
-        Binder binder = new Binder(
-                ConfigurationPropertySources.get(environment),
-                new PropertySourcesPlaceholdersResolver(environment),
-                conversion);
-        ValueProblems values = new ValueProblems(observer);
+    public List<String> tryWith(ConfigurableEnvironment environment, Consumer<ConfigurationPropertyName> secrets) {
+        ValueProblems values = new ValueProblems(environment, secrets);
         BindHandler handler = annotation.ignoreUnknownFields()
                 ? values
                 : new NoUnboundElementsBindHandler(values, new UnboundElementsSourceFilter());
         try {
-            binder.bindOrCreate(
-                    annotation.prefix(),
-                    target.get(),
-                    new ValidationBindHandler(handler, validators.toArray(Validator[]::new)));
+            binder(environment, conversion)
+                    .bindOrCreate(
+                            annotation.prefix(),
+                            target.get(),
+                            new ValidationBindHandler(handler, validators.toArray(Validator[]::new)));
             return values.problems;
         } catch (BindException e) {
             return values.problems.isEmpty() ? describe(e) : values.problems;
         } catch (RuntimeException e) {
             return isExact && values.problems.isEmpty()
-                    ? List.of(annotation.prefix() + ": " + NestedExceptionUtils.getMostSpecificCause(e))
+                    ? List.of(annotation.prefix() + ": " + reasonOf(NestedExceptionUtils.getMostSpecificCause(e)))
                     : values.problems;
         }
+    }
+
+    static Binder binder(ConfigurableEnvironment environment, ConversionService conversion) {
+        return new Binder(
+                ConfigurationPropertySources.get(environment),
+                new PropertySourcesPlaceholdersResolver(environment),
+                conversion);
     }
 
     private List<String> describe(BindException failure) {
@@ -78,32 +85,64 @@ record BindingUse(
                     .filter(error -> isExact || Origin.from(error) != null)
                     .map(error ->
                             error.getObjectName() + (error instanceof FieldError field ? "." + field.getField() : "")
-                                    + ": " + requireNonNullElse(error.getDefaultMessage(), "invalid"))
+                                    + ": " + reasonOf(error))
                     .sorted()
                     .toList();
         }
-        boolean counts = isExact
-                || cause instanceof IllegalArgumentException
-                || cause instanceof UnboundConfigurationPropertiesException;
-        return counts
-                ? List.of(failure.getName() + ": " + requireNonNullElse(cause.getMessage(), cause.toString()))
+        if (cause instanceof UnboundConfigurationPropertiesException unbound) {
+            return unbound.getUnboundProperties().stream()
+                    .map(property -> property.getName() + ": the property is left unbound")
+                    .toList();
+        }
+        return isExact || cause instanceof IllegalArgumentException
+                ? List.of(failure.getName() + ": " + reasonOf(cause))
                 : List.of();
+    }
+
+    private static String reasonOf(Throwable failure) {
+        String message = failure.getMessage();
+        return message != null && isLiteral(message)
+                ? message
+                : "refused with " + failure.getClass().getName() + ", whose message may contain a secret";
+    }
+
+    /** The validator of a standard constraint repeats a value only if the application's message asks for it. */
+    private static String reasonOf(ObjectError error) {
+        String message = requireNonNullElse(error.getDefaultMessage(), "invalid");
+        String value = error instanceof FieldError field ? String.valueOf(field.getRejectedValue()) : message;
+        boolean isStandard = ClassUtils.isPresent("jakarta.validation.constraints." + error.getCode(), null);
+        return isLiteral(message) || (isStandard && (value.isBlank() || !message.contains(value)))
+                ? message
+                : "violates the constraint " + error.getCode();
+    }
+
+    /** Returns whether a message is a literal in the code, so that it contains no value. The JVM interns literals. */
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean isLiteral(String message) {
+        return String.valueOf(message.toCharArray()).intern() == message;
     }
 
     /** Continues after a value that does not convert, so that the binder reads all keys. */
     private final class ValueProblems extends AbstractBindHandler {
         private final List<String> problems = new ArrayList<>();
-        private final Observer observer;
+        private final ConfigurableEnvironment environment;
+        private final Consumer<ConfigurationPropertyName> secrets;
 
-        ValueProblems(Observer observer) {
-
-            this.observer = observer;
+        ValueProblems(ConfigurableEnvironment environment, Consumer<ConfigurationPropertyName> secrets) {
+            this.environment = environment;
+            this.secrets = secrets;
         }
 
         @Override
-        public <T> Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> bindable, BindContext context) {
+        public <T> @Nullable Bindable<T> onStart(
+                ConfigurationPropertyName name, Bindable<T> bindable, BindContext context) {
             if (bindable.getType().toString().contains(Secret.class.getName())) {
-                observer.onSecret(name);
+                secrets.accept(name);
+            }
+            if (ResourcePatterns.areExpandedFor(bindable.getType())
+                    && ResourcePatterns.areImported(environment.resolvePlaceholders("${" + name + ":}"), environment)) {
+                problems.add(name + ": " + ResourcePatterns.REASON);
+                return null;
             }
             return bindable;
         }

@@ -14,8 +14,9 @@ import java.lang.annotation.Target;
  * {@link io.quorate.job.ScheduledJob}. Each run is observed as {@code tasks.scheduled.execution}. Its transactions are
  * fenced as under {@link Locked}. A direct call of the method is no run, and has no lease.
  *
- * <p>All attributes may contain placeholders and expressions, which are resolved once. Set one of {@link #cron},
- * {@link #every} and {@link #schedule}; the value {@code -} disables the job. A value out of its range ends the start.
+ * <p>All attributes may contain placeholders and expressions. If an import changes the property of a placeholder, the
+ * job continues with the new value. Set one of {@link #cron}, {@link #every} and {@link #schedule}; the value {@code -}
+ * disables the job. A value out of its range fails the startup.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -9,11 +9,15 @@ import io.quorate.Subscription;
 import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spring.ImportCodec.Imported;
+import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,19 +25,23 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.BeanFactoryInitializer;
-import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.LogLevel;
-import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Puts the configurations that {@code spring.config.import} names into the environment, and keeps them up to date.
@@ -41,160 +49,121 @@ import org.springframework.core.env.MapPropertySource;
  * <p>Spring creates a {@link BeanFactoryInitializer} before the other beans, so they see the values. Only the client
  * and the beans that it needs come earlier.
  */
-final class ConfigImports
-        implements BeanFactoryInitializer<ListableBeanFactory>,
-                SmartLifecycle,
-                ApplicationListener<ContextRefreshedEvent>,
-                DisposableBean {
+final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>, SmartLifecycle {
 
     /** Applies changed properties to the beans. */
     interface Refresh {
-        void onChange(Set<String> properties);
+
+        /** Returns whether the application allows to bind a bean again. */
+        boolean mayRebind(String name, Class<?> type);
+
+        /**
+         * Updates beans, and throws if one of them fails.
+         *
+         * @param removed the changed properties that have no value now
+         * @param readers the beans that use the changed properties
+         */
+        void onChange(Set<String> changed, Set<String> removed, Set<String> readers, Binder binder);
     }
 
     private static final Logger log = EscapingLogger.of(ConfigImports.class);
+    private static final String JASYPT = "encryptablePropertySourceConverter";
 
     private final ConfigurableListableBeanFactory beans;
     private final ConfigurableEnvironment environment;
-    private final Map<ImportCodec, ConfigWatcher<Map<String, String>>> watchers = new LinkedHashMap<>();
+    private final PropertyUses uses;
+    private final Optional<Refresh> refresh;
+    private final List<Import> imports = new ArrayList<>();
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
-
-    /** The records that lack the outcome of this start. */
-    private final List<StartRecord> starts = new CopyOnWriteArrayList<>();
 
     /** Keeps two imports from refreshing the beans at the same time. */
     private final ReentrantLock changing = new ReentrantLock();
 
     private Map<String, LogLevel> levels;
 
-    ConfigImports(ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment) {
-        this.beans = beans;
-        this.environment = environment;
+    ConfigImports(ConfigurableApplicationContext context, PropertyUses uses, Optional<Refresh> refresh) {
+        this.beans = context.getBeanFactory();
+        this.environment = context.getEnvironment();
+        this.uses = uses;
+        this.refresh = refresh;
         this.levels = LogLevels.read(environment);
     }
 
-    static List<ImportLoader.Marker> markers(ConfigurableEnvironment environment) {
-        return environment.getPropertySources().stream()
-                .filter(ImportLoader.Marker.class::isInstance)
-                .map(ImportLoader.Marker.class::cast)
-                .toList();
-    }
-
     /** Waits for a valid revision of each import. */
-    void load(Quorate quorate, QuorateProperties settings, PropertyUses uses) throws InterruptedException {
+    void load(Quorate quorate, Duration timeout, Optional<ConfigHealthCheck> health) throws InterruptedException {
+        UnaryOperator<PropertySource<?>> decryption = decryption();
         List<ImportCodec> codecs = new ArrayList<>();
-        for (ImportLoader.Marker marker : markers(environment)) {
-            ImportCodec codec = new ImportCodec(marker, environment, uses);
-            environment.getPropertySources().addBefore(marker.getName(), codec.recorder());
-            environment.getPropertySources().addBefore(marker.getName(), codec.source(Map.of()));
+        for (ImportLoader.Marker marker : ImportLoader.markers(environment)) {
+            ImportCodec codec = new ImportCodec(marker, environment, uses, decryption);
+            String position = RecordingSource.POSITION + marker.location();
+            environment.getPropertySources().addBefore(position, codec.recorder());
+            environment.getPropertySources().addBefore(position, source(codec, Imported.NOTHING));
             codecs.add(codec);
         }
         if (codecs.size() > 1) {
             // The check of one import needs the values of the others.
             for (ImportCodec codec : codecs) {
-                replace(codec, unchecked(quorate, codec));
+                replace(codec, untried(quorate, codec));
             }
         }
         List<CompletableFuture<?>> loaded = new ArrayList<>();
         for (ImportCodec codec : codecs) {
-            ConfigWatcher.Builder<Map<String, String>> builder =
+            ConfigWatcher.Builder<Imported> builder =
                     ConfigWatcher.builder(codec.location().name(), codec);
             codec.location().lastGoodFile().ifPresent(builder::lastGoodFile);
-            ConfigWatcher<Map<String, String>> watcher = builder.start(quorate);
-            watchers.put(codec, watcher);
+            health.ifPresent(check -> builder.healthCheck(check::problems));
+            ConfigWatcher<Imported> watcher = builder.start(quorate);
+            imports.add(new Import(codec, watcher));
             loaded.add(watcher.awaitAsync(any -> true).thenAccept(first -> replace(codec, first.value())));
         }
         try {
             CompletableFuture.allOf(loaded.toArray(CompletableFuture<?>[]::new))
-                    .get(settings.operationTimeout().toMillis(), TimeUnit.MILLISECONDS);
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             loaded.forEach(future -> future.cancel(false));
         }
-        for (ImportCodec codec : codecs) {
-            replace(codec, first(quorate, codec, requireNonNull(watchers.get(codec))));
-        }
+        imports.forEach(Import::load);
         applyLogLevels();
     }
 
-    private static Map<String, String> unchecked(Quorate quorate, ImportCodec codec) throws InterruptedException {
+    /** Returns Jasypt's way to wrap a source, so that the check sees what the application will see. */
+    private UnaryOperator<PropertySource<?>> decryption() {
+        if (!beans.containsBean(JASYPT)) {
+            return UnaryOperator.identity();
+        }
+        // Another thread decodes, and it cannot create a bean while this thread creates one.
+        String encryptor = environment.getProperty("jasypt.encryptor.bean", "jasyptStringEncryptor");
+        if (beans.containsBean(encryptor)) {
+            beans.getBean(encryptor);
+        }
+        Object converter = beans.getBean(JASYPT);
+        Method wrap = ClassUtils.getMethod(converter.getClass(), "makeEncryptable", PropertySource.class);
+        return source -> (PropertySource<?>) requireNonNull(ReflectionUtils.invokeMethod(wrap, converter, source));
+    }
+
+    private static Imported untried(Quorate quorate, ImportCodec codec) throws InterruptedException {
         try {
-            return codec.properties(
+            return codec.untried(
                     quorate.configPublisher(codec.location().name()).current().entries());
         } catch (QuorateException e) {
             // The watcher reports it.
-            return Map.of();
+            return Imported.NOTHING;
         }
     }
 
-    private Map<String, String> first(Quorate quorate, ImportCodec codec, ConfigWatcher<Map<String, String>> watcher)
-            throws InterruptedException {
-        ImportLocation location = codec.location();
-        ConfigSnapshot<Map<String, String>> snapshot;
-        try {
-            snapshot = watcher.current();
-        } catch (BackendUnavailableException e) {
-            return without(location, watcher, String.valueOf(e.getMessage()));
-        }
-        if (!watcher.isConnected()) {
-            return snapshot.value();
-        }
-        StartRecord start =
-                new StartRecord(quorate, location.name(), environment.getProperty("spring.application.name", ""));
-        Map<String, String> properties = start.choose(snapshot, codec);
-        starts.add(start);
-        if (snapshot.revision() == 0) {
-            if (snapshot.origin() == ConfigSnapshot.Origin.HISTORY && !start.hasEverStarted()) {
-                // The defaults are no last good state of an application that has never run on them.
-                return without(
-                        location,
-                        watcher,
-                        watcher.rejection()
-                                .map(refused -> String.join("; ", refused.reasons()))
-                                .orElse(""));
-            }
-            log.warn("The import {} has no values: nothing valid is published under that name", location);
-        }
-        return properties;
+    /** Replaces all properties of an import in one step. */
+    private void replace(ImportCodec codec, Imported values) {
+        environment.getPropertySources().replace(codec.location().toString(), source(codec, values));
     }
 
-    private static Map<String, String> without(ImportLocation location, ConfigWatcher<?> watcher, String reason) {
-        if (location.isRequired()) {
-            throw new StartException(
-                    "The import " + location + " has no valid revision: " + reason,
-                    watcher.isConnected()
-                            ? "Publish one, give the property a default, or put optional: before the import."
-                            : "Start the backend, give the import a last-good-file, or put optional: before it.",
-                    null);
-        }
-        log.warn("The application starts without the import {}: {}", location, reason);
-        return Map.of();
-    }
-
-    /** Replaces all properties of an import in one step, and returns the names of those that have changed. */
-    private Set<String> replace(ImportCodec codec, Map<String, String> properties) {
-        MapPropertySource after = codec.source(properties);
-        Map<String, String> before = propertiesOf(codec);
-        environment.getPropertySources().replace(after.getName(), after);
-        return differences(before, properties);
-    }
-
-    @SuppressWarnings("unchecked") // Another library may have wrapped the source, but its map stays.
-    private Map<String, String> propertiesOf(ImportCodec codec) {
-        return (Map<String, String>) requireNonNull(
-                        environment.getPropertySources().get(codec.location().toString()))
-                .getSource();
-    }
-
-    private static Set<String> differences(Map<String, ?> before, Map<String, ?> after) {
-        return Stream.concat(before.keySet().stream(), after.keySet().stream())
-                .filter(key -> !Objects.equals(before.get(key), after.get(key)))
-                .collect(Collectors.toSet());
+    private static MapPropertySource source(ImportCodec codec, Imported values) {
+        return new MapPropertySource(codec.location().toString(), Collections.unmodifiableMap(values.properties()));
     }
 
     private void applyLogLevels() {
         Map<String, LogLevel> before = levels;
         levels = LogLevels.read(environment);
-        differences(before, levels).forEach(logger -> LogLevels.set(beans, logger, levels.get(logger)));
+        ImportCodec.differences(before, levels).forEach(logger -> LogLevels.set(beans, logger, levels.get(logger)));
     }
 
     @Override
@@ -203,42 +172,12 @@ final class ConfigImports
     /** Follows changes once all beans exist, so that they all start on one revision. */
     @Override
     public void start() {
-        Refresh refresh = beans.getBeanProvider(Refresh.class)
-                .getIfAvailable(() -> changed -> log.info(
-                        "Beans keep their values of {} until a restart, because Spring Cloud Context is absent",
-                        changed));
-        watchers.forEach((codec, watcher) -> {
-            codec.onStarted(propertiesOf(codec));
-            subscriptions.add(
-                    watcher.onChange(change -> apply(codec, change.after().value(), refresh)));
-        });
-    }
-
-    private void apply(ImportCodec codec, Map<String, String> properties, Refresh refresh) {
-        changing.lock();
-        try {
-            Set<String> changed = replace(codec, properties);
-            if (!changed.isEmpty()) {
-                applyLogLevels();
-                refresh.onChange(changed);
-            }
-        } finally {
-            changing.unlock();
+        uses.onStarted();
+        RecipeLifecycle jobs = beans.getBean(RecipeLifecycle.class);
+        for (Import each : imports) {
+            each.codec.onStarted(each.current);
+            subscriptions.add(each.watcher.onChange(change -> each.apply(change.after(), jobs)));
         }
-    }
-
-    @Override
-    public void onApplicationEvent(ContextRefreshedEvent event) {
-        // The events of child contexts arrive here, too.
-        if (event.getApplicationContext().getAutowireCapableBeanFactory() == beans) {
-            starts.forEach(start -> start.end(true));
-            starts.clear();
-        }
-    }
-
-    @Override
-    public void destroy() {
-        starts.forEach(start -> start.end(false));
     }
 
     @Override
@@ -250,5 +189,95 @@ final class ConfigImports
     @Override
     public boolean isRunning() {
         return !subscriptions.isEmpty();
+    }
+
+    /** One import and the values that it has in the environment. */
+    private final class Import {
+
+        private final ImportCodec codec;
+        private final ConfigWatcher<Imported> watcher;
+        private volatile Imported current = Imported.NOTHING;
+
+        /** The changes that may not have reached the beans. After a failure, the next revision applies them, too. */
+        private final Set<String> changed = new HashSet<>();
+
+        private final Set<String> readers = new HashSet<>();
+
+        Import(ImportCodec codec, ConfigWatcher<Imported> watcher) {
+            this.codec = codec;
+            this.watcher = watcher;
+        }
+
+        void load() {
+            current = first();
+            codec.onLoaded(current);
+            replace(codec, current);
+        }
+
+        private Imported first() {
+            ConfigSnapshot<Imported> snapshot;
+            try {
+                snapshot = watcher.current();
+            } catch (BackendUnavailableException e) {
+                return without(String.valueOf(e.getMessage()));
+            }
+            if (snapshot.revision() == 0) {
+                Optional<ConfigWatcher.Rejection> rejection = watcher.rejection();
+                if (rejection.isPresent()) {
+                    // The defaults are no replacement for values that were published.
+                    return without(String.join("; ", rejection.get().reasons()));
+                }
+                log.warn("The import {} has no revision: nothing is published under that name", codec.location());
+            }
+            return snapshot.value();
+        }
+
+        private Imported without(String reason) {
+            if (codec.location().isRequired()) {
+                throw new StartException(
+                        "The import " + codec.location() + " has no valid revision: " + reason,
+                        watcher.isConnected()
+                                ? "Publish one, give the property a default, or put optional: before the import."
+                                : "Start the backend, give the import a last-good-file, or put optional: before it.",
+                        null);
+            }
+            log.warn("The application starts without the import {}: {}", codec.location(), reason);
+            return Imported.NOTHING;
+        }
+
+        /** Applies a snapshot. If this throws, the status says that the instance has failed to apply it. */
+        void apply(ConfigSnapshot<Imported> snapshot, RecipeLifecycle jobs) {
+            changing.lock();
+            try {
+                Imported before = current;
+                current = snapshot.value();
+                changed.addAll(ImportCodec.differences(before.properties(), current.properties()));
+                if (changed.isEmpty()) {
+                    return;
+                }
+                replace(codec, current);
+                ImportTrial trial = codec.trial(current);
+                readers.addAll(codec.beansThatRead(changed, before, trial));
+                applyLogLevels();
+                jobs.followProperties();
+                refresh.ifPresent(
+                        updates -> updates.onChange(Set.copyOf(changed), removed(), readers, uses.binder(environment)));
+                changed.clear();
+                readers.clear();
+                Assert.state(
+                        snapshot.restartKeys().containsAll(codec.restartKeys(current, trial)),
+                        "a revision that was published during the startup needs a restart");
+            } finally {
+                changing.unlock();
+            }
+        }
+
+        /** The binder skips an empty value like a missing one. */
+        private Set<String> removed() {
+            return changed.stream()
+                    .filter(property ->
+                            !StringUtils.hasText(current.properties().get(property)))
+                    .collect(Collectors.toSet());
+        }
     }
 }

@@ -9,18 +9,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Creates watchers of live configurations, to be declared as beans.
  *
  * <p>If the application has a {@code jakarta.validation.Validator}, a configuration that violates a constraint of its
- * class never becomes current.
+ * class never becomes current. During a rollout, a watcher reports the {@link ConfigHealthCheck} of the application.
  */
 public final class ConfigWatchers {
 
     private final Quorate quorate;
     private final Function<Object, List<String>> constraints;
     private final Optional<Duration> startTimeout;
+    private final Optional<ConfigHealthCheck> health;
 
     /**
      * Creates a factory of watchers on a client.
@@ -28,10 +30,25 @@ public final class ConfigWatchers {
      * @param constraints returns the violations of a value
      * @param startTimeout how long to wait for the first value; empty if the application starts without it
      */
-    ConfigWatchers(Quorate quorate, Function<Object, List<String>> constraints, Optional<Duration> startTimeout) {
+    ConfigWatchers(
+            Quorate quorate,
+            Function<Object, List<String>> constraints,
+            Optional<Duration> startTimeout,
+            Optional<ConfigHealthCheck> health) {
         this.quorate = quorate;
         this.constraints = constraints;
         this.startTimeout = startTimeout;
+        this.health = health;
+    }
+
+    /** Returns the application's check without creating its bean, which may need the configurations itself. */
+    static Optional<ConfigHealthCheck> healthCheckOf(ConfigurableApplicationContext context) {
+        if (context.getBeanNamesForType(ConfigHealthCheck.class, true, false).length == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(() -> context.isRunning()
+                ? context.getBean(ConfigHealthCheck.class).problems()
+                : List.of("the application is starting or stopping"));
     }
 
     /**
@@ -55,6 +72,7 @@ public final class ConfigWatchers {
     public <T> ConfigWatcher<T> watch(String name, ConfigCodec<T> codec, Consumer<ConfigWatcher.Builder<T>> customizer)
             throws InterruptedException {
         ConfigWatcher.Builder<T> builder = ConfigWatcher.builder(name, codec);
+        health.ifPresent(check -> builder.healthCheck(check::problems));
         customizer.accept(builder);
         ConfigWatcher<T> watcher = builder.validator(constraints).start(quorate);
         if (startTimeout.isPresent()) {

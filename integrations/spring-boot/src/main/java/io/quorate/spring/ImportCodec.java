@@ -1,236 +1,250 @@
 package io.quorate.spring;
 
+import static io.quorate.spring.RecordingSource.canonical;
+
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MapPropertySource;
-import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
  * Turns an imported configuration into properties, and tries them wherever the application uses properties. A key is
  * known if one of those places reads it, or if the application has looked it up in its environment.
+ *
+ * <p>Every value reaches the environment through this class, also a forced one and one from the last good file.
  */
-final class ImportCodec implements ConfigCodec<Map<String, String>> {
+final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
+
+    /**
+     * The properties of one revision.
+     *
+     * @param keys the key that sets each property
+     */
+    record Imported(Map<String, String> properties, Map<String, String> keys) {
+
+        static final Imported NOTHING = new Imported(Map.of(), Map.of());
+    }
+
+    /** A revision that has passed the rules of an import, but no trial. */
+    private record Candidate(
+            Imported imported, ImportPlaceholders placeholders, Map<String, String> ignored, boolean isWhole) {}
 
     private final ImportLocation location;
     private final ConfigurableEnvironment environment;
     private final PropertyUses uses;
+    private final UnaryOperator<PropertySource<?>> decryption;
     private final Set<ConfigurationPropertyName> readEarly;
-    private final Set<String> lookups = ConcurrentHashMap.newKeySet();
+
+    /** The application's lookups in its environment: at startup, later, and to create a bean in the refresh scope. */
+    private final Lookups atStartup = new Lookups();
+
+    private final Lookups afterStartup = new Lookups();
+    private final Map<String, Lookups> byRefreshedBean = new ConcurrentHashMap<>();
+
+    /** The values with which Spring has created the beans; null while they load. */
+    private volatile @Nullable Imported initial;
 
     /** The places that fail the check although the application has started, so the check is wrong about them. */
     private volatile Set<PropertyUse> unreliable = Set.of();
 
-    ImportCodec(ImportLoader.Marker marker, ConfigurableEnvironment environment, PropertyUses uses) {
+    ImportCodec(
+            ImportLoader.Marker marker,
+            ConfigurableEnvironment environment,
+            PropertyUses uses,
+            UnaryOperator<PropertySource<?>> decryption) {
         this.location = marker.location();
         this.environment = environment;
         this.uses = uses;
-        this.readEarly = RecordingSource.canonical(marker.lookups());
+        this.decryption = decryption;
+        this.readEarly = canonical(marker.lookups().names());
+    }
+
+    static Set<String> differences(Map<String, ?> before, Map<String, ?> after) {
+        return Stream.concat(before.keySet().stream(), after.keySet().stream())
+                .filter(key -> !Objects.equals(before.get(key), after.get(key)))
+                .collect(Collectors.toSet());
     }
 
     ImportLocation location() {
         return location;
     }
 
-    /** Notes that the application has started with these properties. */
-    void onStarted(Map<String, String> properties) {
-        uses.addActualTypes();
-        unreliable = new Trial(properties).failed;
+    /** Notes that Spring creates the beans with these values. */
+    void onLoaded(Imported values) {
+        initial = values;
     }
 
-    /** Returns the property source of this import. */
-    MapPropertySource source(Map<String, String> properties) {
-        return new MapPropertySource(location.toString(), Collections.unmodifiableMap(properties));
+    /** Notes that the application has started with these values. */
+    void onStarted(Imported values) {
+        unreliable = trial(values).failed();
     }
 
     /** Returns an empty source that sees the application's lookups. A tool that lists all properties finds no name. */
     RecordingSource recorder() {
-        return new RecordingSource("lookups for " + location, Map.of(), lookups);
-    }
-
-    /** Returns the properties, except those that a restart would not apply. It does not try them. */
-    Map<String, String> properties(ConfigEntries entries) {
-        Map<String, String> properties = new LinkedHashMap<>();
-        Map<String, String> spellings = new HashMap<>();
-        location.values(entries).forEach((key, value) -> {
-            // The keys of a map may differ in case or in dashes only, so other spellings are not compared here.
-            String other = spellings.put(location.propertyOf(key), key);
-            if (other != null) {
-                throw new InvalidConfigException(key + ": occurs twice, also as '" + other + "'; remove one");
-            }
-            if (!isReadEarly(location.nameOf(key))) {
-                properties.put(location.propertyOf(key), value);
+        return new RecordingSource(RecordingSource.LOOKUPS + location, Map.of(), name -> {
+            Set<String> refreshed = uses.refreshedBeansInCreation();
+            refreshed.forEach(bean ->
+                    byRefreshedBean.computeIfAbsent(bean, any -> new Lookups()).add(name));
+            if (refreshed.isEmpty()) {
+                (uses.hasStarted() ? afterStartup : atStartup).add(name);
             }
         });
-        return properties;
+    }
+
+    /** Applies the rules of an import, but does not try the properties. */
+    Imported untried(ConfigEntries entries) {
+        return withoutMessages(() -> read(entries).imported());
     }
 
     @Override
-    public Map<String, String> decode(ConfigEntries entries) {
-        return new Trial(properties(entries)).result();
+    public Imported decode(ConfigEntries entries) {
+        Imported imported = untried(entries);
+        return accepted(imported, withoutMessages(() -> trial(imported)));
     }
 
     @Override
-    public Map<String, String> decode(ConfigEntries entries, KeyReport keys) {
-        Trial trial = new Trial(properties(entries));
-        trial.wanted.addAll(lookups);
-        boolean areAllPlain = true;
-        for (String key : location.values(entries).keySet()) {
+    public Imported decode(ConfigEntries entries, KeyReport keys) {
+        return withoutMessages(() -> {
+            Candidate candidate = read(entries);
+            ImportTrial trial = trial(candidate.imported());
+            report(entries, candidate, trial, keys);
+            restartKeys(candidate.imported(), trial).forEach(keys::needsRestart);
+            return accepted(candidate.imported(), trial);
+        });
+    }
+
+    private Candidate read(ConfigEntries entries) {
+        ImportValues values = new ImportValues(entries, location, environment);
+        Map<String, String> written = new LinkedHashMap<>();
+        Map<String, String> keys = new HashMap<>();
+        Map<String, String> ignored = new HashMap<>();
+        values.byKey().forEach((key, value) -> {
             ConfigurationPropertyName name = location.nameOf(key);
-            String property = location.propertyOf(key);
-            boolean isRead = trial.read.contains(property);
-            if (isReadEarly(name)) {
-                keys.unknown(key, "Spring reads it before Quorate connects; set it in application.properties");
-            } else if (trial.isSecret(name)) {
-                keys.secret(entries.keys().contains(key) ? key : ConfigEntries.DOCUMENT);
-            } else if (isRead) {
-                keys.plain(key);
-            } else if (!trial.wanted.find(property)) {
+            if (!location.allows(name)) {
+                ignored.put(key, "the application does not allow its import to set this key");
+            } else if (readEarly.contains(name) || uses.isBoundEarly(name)) {
+                ignored.put(key, "Spring reads it before Quorate connects; set it in application.properties");
+            } else {
+                // The keys of a map may differ in case or in dashes only, so other spellings are not compared here.
+                String other = keys.put(location.propertyOf(key), key);
+                if (other != null) {
+                    throw new InvalidConfigException(key + ": occurs twice, also as '" + other + "'; remove one");
+                }
+                written.put(location.propertyOf(key), value);
+            }
+        });
+        ConfigurableEnvironment withoutImports = RecordingSource.copy(
+                environment, imported -> new PropertySource.StubPropertySource(imported.getName()));
+        ImportPlaceholders placeholders = new ImportPlaceholders(written, location, withoutImports, decryption);
+        boolean isWhole = ignored.isEmpty() && !values.hasInactiveSection();
+        return new Candidate(new Imported(placeholders.resolve(), keys), placeholders, ignored, isWhole);
+    }
+
+    private void report(ConfigEntries entries, Candidate candidate, ImportTrial trial, KeyReport report) {
+        Map<String, String> keys = candidate.imported().keys();
+        ImportPlaceholders placeholders = candidate.placeholders();
+        Set<String> read = placeholders.withParts(trial.readBy(any -> true));
+        Set<String> secret = placeholders.withParts(
+                keys.keySet().stream().filter(trial::isSecret).collect(Collectors.toSet()));
+        Set<String> wanted = placeholders.withParts(keys.keySet().stream()
+                .filter(property -> trial.isWanted(property) || atStartup.find(property) || isReadAgain(property))
+                .collect(Collectors.toSet()));
+        candidate.ignored().forEach(report::unknown);
+        keys.forEach((property, key) -> {
+            if (secret.contains(property)) {
+                report.secret(entries.keys().contains(key) ? key : ConfigEntries.DOCUMENT);
+            } else if (read.contains(property)) {
+                report.plain(key);
+            } else if (!wanted.contains(property)) {
                 String as = property.equals(key) ? "" : " as " + property;
-                keys.unknown(key, "unknown key; no @Value and no @ConfigurationProperties uses it" + as);
+                report.unknown(key, "unknown key; no @Value and no @ConfigurationProperties uses it" + as);
             }
-            areAllPlain &= isRead;
+        });
+        if (candidate.isWhole() && read.containsAll(keys.keySet())) {
+            report.plain(ConfigEntries.DOCUMENT);
         }
-        if (areAllPlain) {
-            keys.plain(ConfigEntries.DOCUMENT);
-        }
-        return trial.result();
     }
 
-    private boolean isReadEarly(ConfigurationPropertyName name) {
-        return readEarly.contains(name) || uses.isBoundEarly(name);
+    /** Returns the keys whose values differ from the initial ones, and that have a reader that keeps its value. */
+    Set<String> restartKeys(Imported values, ImportTrial trial) {
+        Imported first = initial;
+        Set<String> changed = first == null ? Set.of() : differences(first.properties(), values.properties());
+        if (first == null || changed.isEmpty()) {
+            return Set.of();
+        }
+        Set<String> keys = new HashSet<>();
+        addKeptKeys(changed, values, trial, keys);
+        if (!trial.has(changed)) {
+            addKeptKeys(changed, first, trial(first), keys);
+        }
+        return keys;
     }
 
-    /** Tries properties in a copy of the environment. */
-    private final class Trial implements PropertyUse.Observer {
-        private final RecordingSource candidate;
-        private final Map<String, String> properties;
-        private final Set<String> problems = new LinkedHashSet<>();
-        private final Set<PropertyUse> failed = new HashSet<>();
-        private final Set<ConfigurationPropertyName> secrets = new HashSet<>();
-
-        /** The properties whose values were used. */
-        private final Set<String> read = new HashSet<>();
-
-        /** The names that were looked up, also those that a source of higher precedence has answered. */
-        private final Lookups wanted = new Lookups();
-
-        /** The properties that this import has now, and those of other imports. */
-        private final Set<ConfigurationPropertyName> present = new HashSet<>();
-
-        private final Set<ConfigurationPropertyName> ofOthers = new HashSet<>();
-
-        Trial(Map<String, String> properties) {
-            this.properties = properties;
-            RecordingSource first = new RecordingSource("lookups", Map.of(), new HashSet<>());
-            candidate = new RecordingSource(location.toString(), properties, new HashSet<>());
-            ConfigurableEnvironment copy = copyWith(first);
-            for (PropertyUse use : uses.all()) {
-                first.lookups().clear();
-                candidate.lookups().clear();
-                List<String> found = use.tryWith(copy, this);
-                wanted.addAll(first.lookups());
-                candidate.lookups().retainAll(properties.keySet());
-                record(use, found, RecordingSource.canonical(first.lookups()), candidate.lookups());
+    private void addKeptKeys(Set<String> changed, Imported values, ImportTrial trial, Set<String> keys) {
+        Set<String> kept = trial.readBy(reader -> !reader.followsChanges());
+        values.keys().forEach((property, key) -> {
+            // Code that has asked the environment only at startup has probably kept the answer.
+            if (changed.contains(property)
+                    && (kept.contains(property)
+                            || (!trial.isWanted(property) && atStartup.find(property) && !isReadAgain(property)))) {
+                keys.add(key);
             }
-            findSecondSpellings();
-            findPartsOfSecrets(copy);
-        }
+        });
+    }
 
-        private ConfigurableEnvironment copyWith(RecordingSource first) {
-            MutablePropertySources sources = new MutablePropertySources();
-            for (PropertySource<?> source : environment.getPropertySources()) {
-                if (source.getName().startsWith(ImportLocation.SCHEME)
-                        && source instanceof MapPropertySource imported) {
-                    boolean isOwn = source.getName().equals(candidate.getName());
-                    (isOwn ? present : ofOthers)
-                            .addAll(RecordingSource.canonical(
-                                    imported.getSource().keySet()));
-                }
-                if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
-                    sources.addLast(source.getName().equals(candidate.getName()) ? candidate : source);
-                }
+    private boolean isReadAgain(String property) {
+        return afterStartup.find(property)
+                || byRefreshedBean.values().stream().anyMatch(lookups -> lookups.find(property));
+    }
+
+    /** Returns the beans that a refresh must update because they use changed properties, or have used them. */
+    Set<String> beansThatRead(Set<String> changed, Imported before, ImportTrial after) {
+        Set<String> beans = new HashSet<>(after.beansThatRead(changed));
+        if (!after.has(changed)) {
+            beans.addAll(trial(before).beansThatRead(changed));
+        }
+        byRefreshedBean.forEach((bean, lookups) -> {
+            if (changed.stream().anyMatch(lookups::find)) {
+                beans.add(bean);
             }
-            sources.addFirst(first);
-            ConfigurableEnvironment copy = new AbstractEnvironment(sources) {};
-            ConfigurationPropertySources.attach(copy);
-            return copy;
+        });
+        return beans;
+    }
+
+    ImportTrial trial(Imported values) {
+        return new ImportTrial(location.toString(), values.properties(), environment, uses.all(), unreliable);
+    }
+
+    private static Imported accepted(Imported values, ImportTrial trial) {
+        if (!trial.problems().isEmpty()) {
+            throw new InvalidConfigException(trial.problems());
         }
+        return values;
+    }
 
-        /** Counts problems only if this import causes them, or if another revision of it might rescue the start. */
-        private void record(
-                PropertyUse use, List<String> found, Set<ConfigurationPropertyName> names, Set<String> used) {
-
-            read.addAll(used);
-            if (secrets.remove(ConfigurationPropertyName.EMPTY)) {
-                secrets.addAll(names);
-            }
-            boolean isCause = !used.isEmpty() || !Collections.disjoint(names, present);
-            if (isCause
-                    || (!unreliable.contains(use) && use.isNeededAtStart() && Collections.disjoint(names, ofOthers))) {
-                problems.addAll(found);
-            }
-            if (!found.isEmpty()) {
-                failed.add(use);
-            }
-        }
-
-        /** Spring uses one of two spellings and says nothing, so a publish of the other would have no effect. */
-        private void findSecondSpellings() {
-            Set<ConfigurationPropertyName> used = RecordingSource.canonical(read);
-            properties.keySet().stream()
-                    .filter(property -> !read.contains(property)
-                            && wanted.find(property)
-                            && used.contains(RecordingSource.canonical(property)))
-                    .forEach(property -> problems.add(property + ": occurs twice, in two spellings; remove one"));
-        }
-
-        /** A secret may be a placeholder for another key. */
-        private void findPartsOfSecrets(ConfigurableEnvironment copy) {
-            candidate.lookups().clear();
-            for (ConfigurationPropertyName secret : secrets) {
-                try {
-                    copy.resolvePlaceholders("${" + secret + "}");
-                } catch (IllegalArgumentException e) {
-                    problems.add(secret + ": the value refers to itself");
-                }
-            }
-            secrets.addAll(RecordingSource.canonical(candidate.lookups()));
-        }
-
-        @Override
-        public void onSecret(ConfigurationPropertyName name) {
-            secrets.add(name);
-        }
-
-        @Override
-        public boolean hasReadCandidate() {
-            return !Collections.disjoint(properties.keySet(), candidate.lookups());
-        }
-
-        boolean isSecret(ConfigurationPropertyName name) {
-            return secrets.stream().anyMatch(secret -> secret.equals(name) || secret.isAncestorOf(name));
-        }
-
-        Map<String, String> result() {
-            if (!problems.isEmpty()) {
-                throw new InvalidConfigException(List.copyOf(problems));
-            }
-            return Collections.unmodifiableMap(properties);
+    /** The watcher would publish the message of any other exception, and it may contain a secret. */
+    private static <T> T withoutMessages(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (InvalidConfigException e) {
+            throw e;
+        } catch (RuntimeException | Error e) {
+            throw new InvalidConfigException(
+                    "the check failed with " + e.getClass().getName());
         }
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.Quorate;
 import io.quorate.internal.EscapingLogger;
 import jakarta.validation.ValidationException;
 import java.util.Arrays;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -11,9 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnResource;
 import org.springframework.boot.validation.MessageInterpolatorFactory;
-import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -40,16 +39,23 @@ class ImportConfiguration {
             Quorate quorate,
             QuorateProperties properties,
             ConfigurableApplicationContext context,
+            ExpressionGuard guard,
+            Optional<ConfigImports.Refresh> refresh,
             ObjectProvider<Constraints> constraints)
             throws InterruptedException {
-        ConfigImports imports = new ConfigImports(context.getBeanFactory(), context.getEnvironment());
-        imports.load(
-                quorate,
-                properties,
-                new PropertyUses(
-                        context.getBeanFactory(),
-                        constraints.stream().map(Constraints::validator).toList()));
+        PropertyUses uses = new PropertyUses(
+                context.getBeanFactory(),
+                constraints.stream().map(Constraints::validator).toList(),
+                refresh);
+        ConfigImports imports = new ConfigImports(context, uses, refresh);
+        imports.load(quorate, properties.operationTimeout(), ConfigWatchers.healthCheckOf(context));
+        guard.reportTo(uses::addResolved);
         return imports;
+    }
+
+    @Bean
+    static ExpressionGuard quorateExpressionGuard(ConfigurableEnvironment environment) {
+        return new ExpressionGuard(environment);
     }
 
     /** The web server is created before all other beans, together with the filters and what they need. */
@@ -90,27 +96,21 @@ class ImportConfiguration {
                     log.warn(
                             "The constraints of {} were not checked: {}",
                             bean.getClass().getName(),
-                            e.getMessage());
+                            e.getClass().getName());
                 }
             }));
         }
     }
 
-    /** Does what Spring Cloud's refresh does after it has read the properties again. */
+    /** Lets beans follow changes. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(RefreshScope.class)
     @ConditionalOnProperty(name = "spring.cloud.refresh.enabled", matchIfMissing = true)
     static class WithSpringCloud {
 
         @Bean
-        ConfigImports.Refresh quorateImportRefresh(ApplicationContext context, ObjectProvider<RefreshScope> scope) {
-            return properties -> {
-                try {
-                    context.publishEvent(new EnvironmentChangeEvent(context, properties));
-                } finally {
-                    scope.ifAvailable(RefreshScope::refreshAll);
-                }
-            };
+        static BeanRefresh quorateImportRefresh(ConfigurableApplicationContext context) {
+            return new BeanRefresh(context);
         }
     }
 
@@ -119,7 +119,7 @@ class ImportConfiguration {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
             return context.getEnvironment() instanceof ConfigurableEnvironment environment
-                    && !ConfigImports.markers(environment).isEmpty();
+                    && !ImportLoader.markers(environment).isEmpty();
         }
     }
 }

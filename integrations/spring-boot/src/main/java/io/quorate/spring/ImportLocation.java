@@ -1,30 +1,20 @@
 package io.quorate.spring;
 
 import io.quorate.InvalidKeyException;
-import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher;
-import io.quorate.config.InvalidConfigException;
 import io.quorate.recipe.RecipeKeys;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.env.YamlPropertySourceLoader;
-import org.springframework.core.env.EnumerablePropertySource;
-import org.springframework.core.env.PropertySource;
-import org.springframework.core.io.ByteArrayResource;
+import org.springframework.util.LinkedMultiValueMap;
+import org.springframework.util.MultiValueMap;
 
 /** One element of {@code spring.config.import}, such as {@code quorate:prices?prefix=shop}. */
 final class ImportLocation extends ConfigDataResource {
@@ -32,14 +22,19 @@ final class ImportLocation extends ConfigDataResource {
     static final String SCHEME = "quorate:";
 
     private static final String PREFIX = "prefix";
+    private static final String ALLOW = "allow";
+    private static final String PLACEHOLDER = "placeholder";
     private static final String LAST_GOOD_FILE = "last-good-file";
 
-    /** A slash outside of brackets. Inside, it belongs to the key of a map. */
-    private static final Pattern SEPARATOR = Pattern.compile("/(?![^\\[\\]]*+])");
+    /** The options that may be repeated. A comma or a semicolon would separate imports. */
+    private static final Set<String> LISTS = Set.of(ALLOW, PLACEHOLDER);
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z][\\w.-]*");
 
     private final ConfigDataLocation location;
     private final String name;
-    private final Map<String, String> options = new TreeMap<>();
+    private final MultiValueMap<String, String> options = new LinkedMultiValueMap<>();
+    private final List<ConfigurationPropertyName> allowed;
 
     ImportLocation(ConfigDataLocation location) {
         this.location = location;
@@ -52,13 +47,17 @@ final class ImportLocation extends ConfigDataResource {
         }
         for (String option : List.of(parts).subList(1, parts.length)) {
             String[] pair = option.split("=", 2);
-            if (pair.length < 2
-                    || pair[1].isBlank()
-                    || !Set.of(PREFIX, LAST_GOOD_FILE).contains(pair[0])
-                    || options.put(pair[0], pair[1]) != null) {
+            if (pair.length < 2 || !accepts(pair[0], pair[1])) {
                 throw invalid("cannot have the option '" + option + "'");
             }
+            options.add(pair[0], pair[1]);
         }
+        if (options.containsKey(PREFIX) == options.containsKey(ALLOW)) {
+            throw invalid("needs either prefix or allow, which name the properties that a publisher may set");
+        }
+        this.allowed = all(options.containsKey(PREFIX) ? PREFIX : ALLOW).stream()
+                .map(RecordingSource::canonical)
+                .toList();
         if (lastGoodFile()
                 .map(file -> file.toAbsolutePath().getParent())
                 .filter(Files::notExists)
@@ -67,10 +66,23 @@ final class ImportLocation extends ConfigDataResource {
         }
     }
 
+    private boolean accepts(String option, String value) {
+        boolean isValid = option.equals(LAST_GOOD_FILE)
+                ? !value.isBlank()
+                : (option.equals(PREFIX) || LISTS.contains(option))
+                        && NAME.matcher(value).matches();
+        return isValid && (LISTS.contains(option) || !options.containsKey(option));
+    }
+
+    private List<String> all(String option) {
+        return options.getOrDefault(option, List.of());
+    }
+
     private StartException invalid(String problem) {
         return new StartException(
                 "The import " + location + " " + problem + ".",
-                "Write it as quorate:prices, or as quorate:prices?prefix=shop&last-good-file=/data/prices.",
+                "Write it as quorate:prices?prefix=shop, or as quorate:shop?allow=shop&allow=logging.level. The other"
+                        + " options are placeholder=DB_PASSWORD and last-good-file=/data/prices.",
                 null);
     }
 
@@ -83,55 +95,34 @@ final class ImportLocation extends ConfigDataResource {
     }
 
     Optional<Path> lastGoodFile() {
-        return Optional.ofNullable(options.get(LAST_GOOD_FILE)).map(Path::of);
+        return all(LAST_GOOD_FILE).stream().findFirst().map(Path::of);
     }
 
-    /** Returns the name of the property that a key sets. */
+    /** Returns the names outside of the import that a placeholder may have. */
+    Set<String> placeholders() {
+        return Set.copyOf(all(PLACEHOLDER));
+    }
+
+    /** Returns whether the import may set a property. All spellings of a property have the same name. */
+    boolean allows(ConfigurationPropertyName property) {
+        return allowed.stream().anyMatch(prefix -> prefix.equals(property) || prefix.isAncestorOf(property));
+    }
+
+    /** Returns the property that a key sets. A slash counts as a dot, except in brackets. */
     String propertyOf(String key) {
-        String prefix = options.getOrDefault(PREFIX, "");
-        return prefix
-                + (prefix.isEmpty() || prefix.endsWith(".") ? "" : ".")
-                + SEPARATOR.matcher(key).replaceAll(".");
-    }
-
-    /**
-     * Returns the values by their keys. A document in YAML or JSON adds its keys, and single keys take precedence.
-     *
-     * @throws InvalidConfigException if the document is malformed
-     */
-    Map<String, String> values(ConfigEntries entries) {
-        Map<String, String> values = new LinkedHashMap<>();
-        entries.text(ConfigEntries.DOCUMENT).ifPresent(document -> addDocument(document, values));
-        Set<ConfigurationPropertyName> single =
-                entries.keys().stream().map(this::nameOf).collect(Collectors.toSet());
-        values.keySet().removeIf(key -> single.contains(nameOf(key)));
-        entries.keys().stream()
-                .filter(key -> !key.equals(ConfigEntries.DOCUMENT))
-                .forEach(key -> values.put(key, entries.text(key).orElseThrow()));
-        return values;
+        StringBuilder property = new StringBuilder();
+        all(PREFIX).forEach(prefix -> property.append(prefix).append(prefix.endsWith(".") ? "" : "."));
+        int brackets = 0;
+        for (int i = 0; i < key.length(); i++) {
+            char next = key.charAt(i);
+            brackets += next == '[' ? 1 : next == ']' ? -1 : 0;
+            property.append(next == '/' && brackets <= 0 ? '.' : next);
+        }
+        return property.toString();
     }
 
     ConfigurationPropertyName nameOf(String key) {
         return RecordingSource.canonical(propertyOf(key));
-    }
-
-    private static void addDocument(String document, Map<String, String> values) {
-        List<PropertySource<?>> parts;
-        try {
-            parts = new YamlPropertySourceLoader()
-                    .load("document", new ByteArrayResource(document.getBytes(StandardCharsets.UTF_8)));
-        } catch (IOException | RuntimeException e) {
-            // The parser's message repeats a line, which may contain a secret.
-            throw new InvalidConfigException("the document is not valid YAML or JSON, or SnakeYAML is missing");
-        }
-        if (parts.size() > 1) {
-            throw new InvalidConfigException("the document has several parts; publish a configuration for each");
-        }
-        for (PropertySource<?> part : parts) {
-            for (String key : ((EnumerablePropertySource<?>) part).getPropertyNames()) {
-                values.put(key, String.valueOf(part.getProperty(key)));
-            }
-        }
     }
 
     @Override

@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.util.Assert;
@@ -25,6 +28,8 @@ final class JobMethod {
     private final CurrentLease current;
     private final ScheduledJob.Builder builder;
     private final ScheduledTask listing;
+    private final Supplier<List<String>> settings;
+    private final List<String> usedSettings;
 
     JobMethod(
             String name,
@@ -36,6 +41,8 @@ final class JobMethod {
         this.beanName = beanName;
         this.target = target;
         this.current = current;
+        this.settings = () -> settingsOf(job).map(attributes::template).toList();
+        this.usedSettings = settings.get();
         String cron = attributes.text(job.cron());
         String every = attributes.text(job.every());
         String own = attributes.text(job.schedule());
@@ -74,6 +81,19 @@ final class JobMethod {
         return Stream.of(job.cron(), job.every(), job.schedule())
                 .map(attributes::text)
                 .anyMatch(Scheduled.CRON_DISABLED::equals);
+    }
+
+    static boolean hasPlaceholders(ClusterScheduled job) {
+        return settingsOf(job).anyMatch(text -> text.contains("${"));
+    }
+
+    private static Stream<String> settingsOf(ClusterScheduled job) {
+        return AnnotationUtils.getAnnotationAttributes(job).values().stream().map(String::valueOf);
+    }
+
+    /** Returns whether a property in the annotation has changed. */
+    boolean isOutdated() {
+        return !settings.get().equals(usedSettings);
     }
 
     boolean is(String otherBean, Method method) {

@@ -2,13 +2,17 @@ package io.quorate.spring;
 
 import static java.util.Objects.requireNonNullElse;
 
+import java.io.Reader;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerGroup;
 import org.springframework.boot.logging.LoggerGroups;
@@ -20,7 +24,7 @@ import org.springframework.core.env.Environment;
 record LogLevels() implements PropertyUse {
 
     @Override
-    public List<String> tryWith(ConfigurableEnvironment environment, Observer observer) {
+    public List<String> tryWith(ConfigurableEnvironment environment, Consumer<ConfigurationPropertyName> secrets) {
         try {
             read(environment);
             return List.of();
@@ -30,8 +34,8 @@ record LogLevels() implements PropertyUse {
     }
 
     @Override
-    public boolean isNeededAtStart() {
-        return false;
+    public Reader reader() {
+        return new Reader(Optional.empty(), false, true);
     }
 
     /** Returns the levels by the names of their loggers. */

@@ -1,22 +1,30 @@
 package io.quorate.spring;
 
-import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
-/** The names that Spring has looked up. A name in the canonical form also finds the other spellings of a property. */
+/**
+ * The names that Spring has looked up. A name in the canonical form also finds the other spellings of a property.
+ * Bounded, because names may come from requests or from a publisher. Safe for use by many threads.
+ */
 final class Lookups {
 
-    private final Set<String> exact = new HashSet<>();
-    private final Set<ConfigurationPropertyName> relaxed = new HashSet<>();
+    private static final int MAX_NAMES = 20_000;
+    private static final int MAX_LENGTH = 256;
 
-    Lookups addAll(Set<String> names) {
-        for (String name : names) {
-            if (exact.add(name) && ConfigurationPropertyName.isValid(name)) {
-                relaxed.add(ConfigurationPropertyName.of(name));
-            }
+    private final Set<String> exact = ConcurrentHashMap.newKeySet();
+    private final Set<ConfigurationPropertyName> relaxed = ConcurrentHashMap.newKeySet();
+
+    void add(String name) {
+        boolean fits = name.length() <= MAX_LENGTH && exact.size() < MAX_NAMES;
+        if (fits && !exact.contains(name) && exact.add(name) && ConfigurationPropertyName.isValid(name)) {
+            relaxed.add(ConfigurationPropertyName.of(name));
         }
-        return this;
+    }
+
+    Set<String> names() {
+        return exact;
     }
 
     boolean find(String property) {

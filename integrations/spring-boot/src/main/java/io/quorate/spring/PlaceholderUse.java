@@ -15,7 +15,7 @@ import org.springframework.expression.EvaluationException;
 import org.springframework.expression.spel.support.SimpleEvaluationContext;
 
 /**
- * A text with placeholders in an annotation, such as {@code @Value}.
+ * A string with placeholders in an annotation, such as {@code @Value}.
  *
  * @param where the class and its member, for messages
  * @param type the type that Spring converts the text to
@@ -26,17 +26,19 @@ record PlaceholderUse(
         String text,
         TypeDescriptor type,
         Consumer<String> parser,
-        boolean isNeededAtStart,
+        PropertyUse.Reader reader,
         ConfigurableListableBeanFactory beans)
         implements PropertyUse {
+
+    static final String CODE = "the value is no literal, and Spring would run it as code";
 
     private static final String EXPRESSION = "#{";
     private static final Pattern NAME = Pattern.compile("\\$\\{([^:${}]+)");
 
     @Override
-    public List<String> tryWith(ConfigurableEnvironment environment, Observer observer) {
+    public List<String> tryWith(ConfigurableEnvironment environment, Consumer<ConfigurationPropertyName> secrets) {
         if (type.getResolvableType().toString().contains(Secret.class.getName())) {
-            observer.onSecret(ConfigurationPropertyName.EMPTY);
+            secrets.accept(ConfigurationPropertyName.EMPTY);
         }
         String resolved;
         try {
@@ -44,13 +46,14 @@ record PlaceholderUse(
         } catch (IllegalArgumentException e) {
             return problem("missing, or refers to a missing property");
         }
-        if (resolved.contains(EXPRESSION) && !observer.hasReadCandidate()) {
-            return List.of();
+        if (ExpressionCode.isAdded(text, environment)) {
+            return problem(CODE);
+        }
+        if (ResourcePatterns.areExpandedFor(type.getResolvableType())
+                && ResourcePatterns.areImported(resolved, environment)) {
+            return problem(ResourcePatterns.REASON);
         }
         try {
-            if (resolved.contains(EXPRESSION) && ExpressionCode.wasAdded(text, resolved)) {
-                return problem("the value is no literal, and Spring would run it as code");
-            }
             convert(resolved);
             return List.of();
         } catch (ConversionNotSupportedException | EvaluationException e) {
@@ -76,9 +79,12 @@ record PlaceholderUse(
         beans.getTypeConverter().convertIfNecessary(value, type.getType(), type);
     }
 
-    /** Names the properties without their defaults, which may be secrets. */
     private List<String> problem(String problem) {
-        String names = NAME.matcher(text).results().map(name -> name.group(1)).collect(Collectors.joining(", "));
-        return List.of(names + ": " + problem + " (" + where + ")");
+        return List.of(namesIn(text) + ": " + problem + " (" + where + ")");
+    }
+
+    /** Names the properties without their defaults, which may be secrets. */
+    static String namesIn(String text) {
+        return NAME.matcher(text).results().map(name -> name.group(1)).collect(Collectors.joining(", "));
     }
 }

@@ -1,29 +1,36 @@
 package io.quorate.spring;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /** A place where the application uses properties, and that can try other values without changing a bean. */
 interface PropertyUse {
 
-    /** Observes one try. */
-    interface Observer {
+    /**
+     * Describes when a place reads its properties.
+     *
+     * @param bean the bean that a refresh updates after they have changed
+     * @param isNeededAtStart whether a problem here certainly fails the startup. A lazy bean may never be created
+     * @param followsChanges whether the place uses a new value without a restart
+     */
+    record Reader(Optional<String> bean, boolean isNeededAtStart, boolean followsChanges) {
 
-        /** Notes that a property becomes a {@link io.quorate.config.Secret}; the empty name stands for all. */
-        void onSecret(ConfigurationPropertyName name);
-
-        /** Returns whether this try has read a value of the candidate. */
-        boolean hasReadCandidate();
+        Reader neededIf(boolean condition) {
+            return new Reader(bean, isNeededAtStart && condition, followsChanges);
+        }
     }
 
     /**
      * Reads the properties as Spring would.
      *
+     * @param secrets receives each property that becomes a {@link io.quorate.config.Secret}; the empty name stands for
+     *     all that this place reads
      * @return everything that is wrong, without values
      */
-    List<String> tryWith(ConfigurableEnvironment environment, Observer observer);
+    List<String> tryWith(ConfigurableEnvironment environment, Consumer<ConfigurationPropertyName> secrets);
 
-    /** Returns whether a problem here certainly ends the start. A lazy bean may never be created. */
-    boolean isNeededAtStart();
+    Reader reader();
 }

@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.spring.PropertyUse.Reader;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -14,11 +15,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
@@ -29,6 +34,7 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindin
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.context.annotation.Bean;
@@ -36,6 +42,7 @@ import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.objenesis.SpringObjenesis;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -45,11 +52,23 @@ import org.springframework.validation.annotation.Validated;
 /** Finds the places where the beans of an application use properties. It reads their definitions and creates none. */
 final class PropertyUses {
 
+    /** An application may build strings from its requests. */
+    private static final int MAX_TEXTS = 5_000;
+
+    private static final TypeDescriptor TEXT = TypeDescriptor.valueOf(String.class);
+
+    /** The circuit breakers read their properties again after each refresh. */
+    private static final String BREAKERS = "quorate.breakers";
+
     private final ConfigurableListableBeanFactory beans;
     private final List<Validator> constraints;
+    private final Optional<ConfigImports.Refresh> refresh;
     private final ApplicationConversionService conversion = new ApplicationConversionService();
     private final List<PropertyUse> uses = new CopyOnWriteArrayList<>(List.of(new LogLevels()));
     private final Map<String, Class<?>> declaredTypes = new LinkedHashMap<>();
+    private final Set<String> texts = ConcurrentHashMap.newKeySet();
+    private final List<String> inRefreshScope = new ArrayList<>();
+    private volatile boolean hasStarted;
 
     /** The prefixes of all beans with properties, each with whether such a bean existed before the imports. */
     private final Map<ConfigurationPropertyName, Boolean> prefixes = new HashMap<>();
@@ -58,8 +77,13 @@ final class PropertyUses {
      * Reads the bean definitions.
      *
      * @param constraints checks the constraints of a bean with {@code @Validated}
+     * @param refresh empty without Spring Cloud Context
      */
-    PropertyUses(ConfigurableListableBeanFactory beans, List<Validator> constraints) {
+    PropertyUses(
+            ConfigurableListableBeanFactory beans,
+            List<Validator> constraints,
+            Optional<ConfigImports.Refresh> refresh) {
+        this.refresh = refresh;
         this.beans = beans;
         this.constraints = constraints;
         ApplicationConversionService.addBeans(conversion, beans, ConfigurationPropertiesBinding.VALUE);
@@ -76,18 +100,57 @@ final class PropertyUses {
     }
 
     /** Adds the classes of the beans that exist by now, where a factory method declares only an interface. */
-    void addActualTypes() {
+    void onStarted() {
+        hasStarted = true;
         declaredTypes.forEach((name, declared) -> {
-            Class<?> actual = beans.containsSingleton(name) ? AutoProxyUtils.determineTargetClass(beans, name) : null;
+            boolean isRefreshed = inRefreshScope.contains(name);
+            Class<?> actual = null;
+            if (beans.containsSingleton(name)) {
+                actual = AutoProxyUtils.determineTargetClass(beans, name);
+            } else if (isRefreshed && !beans.getMergedBeanDefinition(name).isLazyInit()) {
+                // Spring Cloud would create this bean a moment later.
+                actual = AopUtils.getTargetClass(beans.getBean(name));
+            }
             if (actual != null && ClassUtils.getUserClass(actual) != declared && !isOfSpring(actual)) {
-                addMembers(ClassUtils.getUserClass(actual), false, false);
+                addMembers(
+                        ClassUtils.getUserClass(actual),
+                        false,
+                        new Reader(Optional.of(name).filter(any -> isRefreshed), false, isRefreshed));
             }
         });
         declaredTypes.clear();
     }
 
+    /** Adds a string that Spring resolves, unless it is known. At startup, its reader keeps the result. */
+    void addResolved(String text) {
+        if (texts.size() < MAX_TEXTS && !texts.contains(text)) {
+            boolean follows = hasStarted || !refreshedBeansInCreation().isEmpty();
+            addText("an annotation", text, TEXT, any -> {}, new Reader(Optional.empty(), false, follows));
+        }
+    }
+
     List<PropertyUse> all() {
         return uses;
+    }
+
+    boolean hasStarted() {
+        return hasStarted;
+    }
+
+    /** Returns the beans in the refresh scope that this thread is creating. */
+    Set<String> refreshedBeansInCreation() {
+        return inRefreshScope.stream().filter(beans::isCurrentlyInCreation).collect(Collectors.toSet());
+    }
+
+    Binder binder(ConfigurableEnvironment environment) {
+        return BindingUse.binder(environment, conversion);
+    }
+
+    /** Returns whether a refresh can replace a bean. Without a proxy, its users would keep the old one. */
+    static boolean isInRefreshScope(ConfigurableListableBeanFactory beans, String name) {
+        return ScopedProxyUtils.isScopedTarget(name)
+                && beans.containsBeanDefinition(name)
+                && "refresh".equals(beans.getMergedBeanDefinition(name).getScope());
     }
 
     /** Returns whether a property belongs to a bean that was bound before the imports, such as the data source. */
@@ -100,14 +163,20 @@ final class PropertyUses {
     }
 
     private void add(String name, Class<?> type, RootBeanDefinition definition) {
-        boolean isNeeded =
-                (definition.isSingleton() && !definition.isLazyInit()) || "refresh".equals(definition.getScope());
+        boolean isRefreshed = refresh.isPresent() && isInRefreshScope(beans, name);
+        if (isRefreshed) {
+            inRefreshScope.add(name);
+        }
+        Reader ofValues = new Reader(
+                Optional.of(name).filter(any -> isRefreshed),
+                (definition.isSingleton() && !definition.isLazyInit()) || "refresh".equals(definition.getScope()),
+                isRefreshed || "request".equals(definition.getScope()));
         Method factory = definition.getResolvedFactoryMethod();
         if (factory != null && !isOfSpring(factory.getDeclaringClass())) {
-            addParameters(factory, isNeeded);
+            addParameters(factory, ofValues);
         }
         if (!isOfSpring(type)) {
-            addMembers(type, factory == null, isNeeded);
+            addMembers(type, factory == null, ofValues);
         }
         ConfigurationProperties annotation = beans.findAnnotationOnBean(name, ConfigurationProperties.class, false);
         if (annotation != null) {
@@ -116,13 +185,21 @@ final class PropertyUses {
             boolean isValueObject = definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT;
             boolean isExact = isValueObject || (factory == null && hasDefaultConstructor(type));
             Supplier<Bindable<?>> target = () -> isValueObject ? Bindable.of(type) : Bindable.ofInstance(blank(type));
+            Reader reader = ofValues;
+            if (refresh.isPresent() && definition.isSingleton()) {
+                // Spring's own beans copy their properties at startup, as the web server does.
+                boolean rebinds = !isValueObject && refresh.get().mayRebind(name, type);
+                boolean follows =
+                        (rebinds && !isOfSpring(type)) || annotation.prefix().equals(BREAKERS);
+                reader = new Reader(Optional.of(name).filter(any -> rebinds), reader.isNeededAtStart(), follows);
+            }
             uses.add(new BindingUse(
                     annotation,
                     target,
                     validators(name, type),
                     conversion,
                     isExact,
-                    isNeeded && isExact && !isOfSpring(type)));
+                    reader.neededIf(isExact && !isOfSpring(type))));
         }
     }
 
@@ -141,7 +218,7 @@ final class PropertyUses {
         return validators;
     }
 
-    private void addMembers(Class<?> type, boolean usesConstructor, boolean isNeeded) {
+    private void addMembers(Class<?> type, boolean usesConstructor, Reader reader) {
         try {
             ReflectionUtils.doWithFields(
                     type,
@@ -149,25 +226,26 @@ final class PropertyUses {
                             field,
                             type.getSimpleName() + "." + field.getName(),
                             () -> new TypeDescriptor(field),
-                            isNeeded),
+                            reader),
                     field -> !Modifier.isStatic(field.getModifiers()) && !type.isRecord());
             for (Constructor<?> constructor : type.getDeclaredConstructors()) {
-                addParameters(constructor, isNeeded && usesConstructor && type.getDeclaredConstructors().length == 1);
+                addParameters(
+                        constructor, reader.neededIf(usesConstructor && type.getDeclaredConstructors().length == 1));
             }
             // A method with @Bean counts only if its conditions have led to a bean definition.
             ReflectionUtils.doWithMethods(
                     type,
-                    method -> addMethod(method, isNeeded),
+                    method -> addMethod(method, reader),
                     ReflectionUtils.USER_DECLARED_METHODS.and(method -> !method.isAnnotationPresent(Bean.class)));
         } catch (IllegalStateException | IllegalArgumentException | TypeNotPresentException | LinkageError e) {
             // The class refers to an optional library that is absent.
         }
     }
 
-    private void addMethod(Method method, boolean isNeeded) {
-        addParameters(method, isNeeded && method.isAnnotationPresent(Autowired.class));
+    private void addMethod(Method method, Reader reader) {
+        addParameters(method, reader.neededIf(method.isAnnotationPresent(Autowired.class)));
         if (method.getParameterCount() == 1) {
-            addValue(method, where(method), () -> new TypeDescriptor(new MethodParameter(method, 0)), isNeeded);
+            addValue(method, where(method), () -> new TypeDescriptor(new MethodParameter(method, 0)), reader);
         }
         MergedAnnotations.from(method).stream()
                 .filter(annotation -> !Value.class.isAssignableFrom(annotation.getType()))
@@ -175,33 +253,40 @@ final class PropertyUses {
                     for (Object element : value instanceof String[] many ? List.of(many) : List.of(value)) {
                         if (element instanceof String text && text.contains("${")) {
                             Optional<Consumer<String>> parser = AttributeParsers.of(annotation.getType(), attribute);
-                            uses.add(new PlaceholderUse(
+                            addText(
                                     where(method),
                                     text,
-                                    TypeDescriptor.valueOf(String.class),
+                                    TEXT,
                                     parser.orElse(any -> {}),
-                                    isNeeded && parser.isPresent(),
-                                    beans));
+                                    new Reader(
+                                            Optional.empty(),
+                                            reader.isNeededAtStart() && parser.isPresent(),
+                                            annotation.getType().equals(ClusterScheduled.class)));
                         }
                     }
                 }));
     }
 
-    private void addParameters(Executable executable, boolean isNeeded) {
+    private void addParameters(Executable executable, Reader reader) {
         for (Parameter parameter : executable.getParameters()) {
             addValue(
                     parameter,
                     where(executable),
                     () -> new TypeDescriptor(MethodParameter.forParameter(parameter)),
-                    isNeeded);
+                    reader);
         }
     }
 
-    private void addValue(AnnotatedElement element, String where, Supplier<TypeDescriptor> type, boolean isNeeded) {
+    private void addValue(AnnotatedElement element, String where, Supplier<TypeDescriptor> type, Reader reader) {
         MergedAnnotation<Value> value = MergedAnnotations.from(element).get(Value.class);
         if (value.isPresent()) {
-            uses.add(new PlaceholderUse(where, value.getString("value"), type.get(), any -> {}, isNeeded, beans));
+            addText(where, value.getString("value"), type.get(), any -> {}, reader);
         }
+    }
+
+    private void addText(String where, String text, TypeDescriptor type, Consumer<String> parser, Reader reader) {
+        texts.add(text);
+        uses.add(new PlaceholderUse(where, text, type, parser, reader, beans));
     }
 
     private static String where(Executable executable) {
@@ -213,7 +298,7 @@ final class PropertyUses {
         return type.getName().startsWith("org.springframework.");
     }
 
-    private static boolean hasDefaultConstructor(Class<?> type) {
+    static boolean hasDefaultConstructor(Class<?> type) {
         return Arrays.stream(type.getDeclaredConstructors())
                 .anyMatch(constructor -> constructor.getParameterCount() == 0);
     }

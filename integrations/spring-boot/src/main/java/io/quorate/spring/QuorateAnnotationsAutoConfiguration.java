@@ -1,12 +1,15 @@
 package io.quorate.spring;
 
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 
 /**
  * Processes {@link Locked}, {@link LeaderOnly} and {@link ClusterScheduled}. It also applies if Quorate is switched
- * off, and then ends the start of an application whose methods would run unguarded.
+ * off, and the startup then fails if methods would run unguarded, or if a required import would be ignored.
  */
 @AutoConfiguration
 public final class QuorateAnnotationsAutoConfiguration {
@@ -21,6 +24,19 @@ public final class QuorateAnnotationsAutoConfiguration {
     @Bean
     static MissedBeans quorateMissedBeans() {
         return new MissedBeans();
+    }
+
+    @Bean
+    @Lazy(false)
+    static SmartInitializingSingleton quorateRequiredImports(ConfigurableApplicationContext context) {
+        return () -> ImportLoader.markers(context.getEnvironment()).forEach(marker -> {
+            if (marker.location().isRequired() && context.getBeanNamesForType(ConfigImports.class).length == 0) {
+                throw new StartException(
+                        "The import " + marker.location() + " has no effect, because Quorate is switched off.",
+                        "Remove quorate.enabled=false, or put optional: before the import.",
+                        null);
+            }
+        });
     }
 
     @Bean

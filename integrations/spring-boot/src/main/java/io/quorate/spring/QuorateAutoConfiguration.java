@@ -22,6 +22,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -40,6 +41,8 @@ import org.springframework.core.env.Environment;
             "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
             "org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration",
             "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration",
+            "org.springframework.boot.actuate.autoconfigure.health.HealthEndpointAutoConfiguration",
+            "org.springframework.boot.health.autoconfigure.actuate.endpoint.HealthEndpointAutoConfiguration",
             "org.springframework.boot.autoconfigure.validation.ValidationAutoConfiguration",
             "org.springframework.boot.validation.autoconfigure.ValidationAutoConfiguration"
         })
@@ -138,12 +141,16 @@ public final class QuorateAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     ConfigWatchers quorateConfigWatchers(
-            Quorate quorate, QuorateProperties properties, ObjectProvider<ConstraintCheck> constraints) {
+            Quorate quorate,
+            QuorateProperties properties,
+            ObjectProvider<ConstraintCheck> constraints,
+            ConfigurableApplicationContext context) {
         Function<Object, List<String>> check = constraints.getIfAvailable(() -> value -> List.of());
         return new ConfigWatchers(
                 quorate,
                 check,
-                properties.start() == Start.LAZILY ? Optional.empty() : Optional.of(properties.operationTimeout()));
+                properties.start() == Start.LAZILY ? Optional.empty() : Optional.of(properties.operationTimeout()),
+                ConfigWatchers.healthCheckOf(context));
     }
 
     // ---------------------------------------------------------------- beans and methods that compete with other

@@ -1,5 +1,7 @@
 package io.quorate.spring;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Quorate;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.Candidate;
@@ -12,11 +14,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
@@ -42,6 +47,14 @@ final class RecipeLifecycle implements SmartLifecycle {
     private final List<Started> started = new ArrayList<>();
     private final Map<LeaderOnlyWork, Candidate> elections = new HashMap<>();
     private volatile boolean running;
+
+    /** The jobs of annotated methods. The map's monitor guards it and the next field. */
+    private final Map<JobMethod, ScheduledJob> jobs = new HashMap<>();
+
+    private boolean runsJobs;
+
+    /** The replaced jobs, whose last runs may still be in progress. */
+    private final Set<ScheduledJob> closing = ConcurrentHashMap.newKeySet();
 
     /**
      * Something that competes with other instances.
@@ -75,7 +88,10 @@ final class RecipeLifecycle implements SmartLifecycle {
         beansOf(ScheduledJob.class).forEach(this::start);
         Map<LeaderOnlyWork, Candidate> undecided = new HashMap<>();
         methods.markStarted();
-        methods.jobs().forEach(job -> start(job.build(quorate, beansOf(ScheduledJob.class))));
+        synchronized (jobs) {
+            runsJobs = true;
+            updateJobs();
+        }
         methods.leaderOnly().forEach((name, work) -> {
             Optional<Candidate> bean = candidates.stream()
                     .filter(candidate ->
@@ -97,6 +113,35 @@ final class RecipeLifecycle implements SmartLifecycle {
         undecided.putAll(elections);
         awaitElections(undecided);
         running = true;
+    }
+
+    /** Lets the jobs of annotated methods follow changed properties. */
+    void followProperties() {
+        synchronized (jobs) {
+            try {
+                methods.resolveJobsAgain();
+            } finally {
+                updateJobs();
+            }
+        }
+    }
+
+    /** A new job waits in the queue behind the one that it replaces, so their runs do not overlap. */
+    private void updateJobs() {
+        if (!runsJobs) {
+            return;
+        }
+        for (JobMethod method : List.copyOf(jobs.keySet())) {
+            if (!methods.jobs().contains(method)) {
+                ScheduledJob old = requireNonNull(jobs.remove(method));
+                closing.add(old);
+                old.closeAsync().thenRun(() -> closing.remove(old));
+            }
+        }
+        for (JobMethod method : methods.jobs()) {
+            jobs.computeIfAbsent(method, same -> method.build(quorate, beansOf(ScheduledJob.class)))
+                    .start();
+        }
     }
 
     /** Waits until this instance leads or follows, because {@code @Scheduled} makes its first calls right away. */
@@ -138,6 +183,12 @@ final class RecipeLifecycle implements SmartLifecycle {
     @Override
     public void stop() {
         running = false;
+        synchronized (jobs) {
+            runsJobs = false;
+            Stream.concat(jobs.values().stream(), closing.stream())
+                    .forEach(job -> started.add(new Started(job::closeAsync, job::close)));
+            jobs.clear();
+        }
         started.forEach(one -> one.handOver().run());
         endLeaderOnlyWork();
         started.forEach(one -> one.awaitEnd().run());

@@ -3,22 +3,43 @@ package io.quorate.spring;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
 
-/** A property source that records the names that the application looks up, whether it has them or not. */
-class RecordingSource extends MapPropertySource {
+/**
+ * A property source that reports the names that the application looks up, whether it has them or not.
+ *
+ * <p>Libraries such as Jasypt wrap all sources. So the starter finds its own by their names, and never by their
+ * classes.
+ */
+final class RecordingSource extends MapPropertySource {
 
-    /** An application may build names from its requests. */
-    private static final int MAX_LOOKUPS = 50_000;
+    static final String LOOKUPS = "lookups for ";
+    static final String POSITION = "position of ";
 
-    private final Set<String> lookups;
+    private final Consumer<String> lookups;
 
-    RecordingSource(String name, Map<String, String> values, Set<String> lookups) {
-        super(name, Collections.unmodifiableMap(values));
+    RecordingSource(String name, Map<String, Object> values, Consumer<String> lookups) {
+        super(name, values);
         this.lookups = lookups;
+    }
+
+    /** Returns a source that adds each property to a set when it is read. */
+    static RecordingSource ofReads(String name, Map<String, String> values, Set<String> reads) {
+        return new RecordingSource(name, Collections.unmodifiableMap(values), property -> {
+            if (values.containsKey(property)) {
+                reads.add(property);
+            }
+        });
     }
 
     /** Returns a name that equals the other spellings of the same property. */
@@ -30,15 +51,35 @@ class RecordingSource extends MapPropertySource {
         return properties.stream().map(RecordingSource::canonical).collect(Collectors.toSet());
     }
 
-    Set<String> lookups() {
-        return lookups;
+    /** Returns the names of the properties in a source if it holds the values of an import, and otherwise none. */
+    static Set<String> imported(PropertySource<?> source) {
+        return isImport(source) && source.getSource() instanceof Map<?, ?> values
+                ? values.keySet().stream().map(String::valueOf).collect(Collectors.toSet())
+                : Set.of();
+    }
+
+    /** Returns a copy of an environment with other sources for the imports. The application's lookups stay apart. */
+    static ConfigurableEnvironment copy(ConfigurableEnvironment environment, UnaryOperator<PropertySource<?>> imports) {
+        MutablePropertySources sources = new MutablePropertySources();
+        for (PropertySource<?> source : environment.getPropertySources()) {
+            if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)
+                    && !source.getName().startsWith(LOOKUPS + ImportLocation.SCHEME)
+                    && !source.getName().startsWith(POSITION + ImportLocation.SCHEME)) {
+                sources.addLast(isImport(source) ? imports.apply(source) : source);
+            }
+        }
+        ConfigurableEnvironment copy = new AbstractEnvironment(sources) {};
+        ConfigurationPropertySources.attach(copy);
+        return copy;
+    }
+
+    private static boolean isImport(PropertySource<?> source) {
+        return source.getName().startsWith(ImportLocation.SCHEME);
     }
 
     @Override
     public @Nullable Object getProperty(String name) {
-        if (!lookups.contains(name) && lookups.size() < MAX_LOOKUPS) {
-            lookups.add(name);
-        }
+        lookups.accept(name);
         return super.getProperty(name);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.ulisesbocchio.jasyptspringbootstarter.JasyptSpringBootAutoConfiguration;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.embedded.testing.TestEnsemble;
@@ -62,6 +63,7 @@ final class AnnotatedTransactionsTest {
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration(
+            exclude = JasyptSpringBootAutoConfiguration.class,
             excludeName = {
                 "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration",
                 "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration"
@@ -69,7 +71,7 @@ final class AnnotatedTransactionsTest {
     static class Jdbc {}
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    @EnableAutoConfiguration(exclude = JasyptSpringBootAutoConfiguration.class)
     static class Jpa {}
 
     @Entity(name = "accounts")

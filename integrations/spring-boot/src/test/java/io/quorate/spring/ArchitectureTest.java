@@ -32,6 +32,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "org.aopalliance..",
                 "org.jspecify.annotations",
                 "org.slf4j",
-                "org.springframework..");
+                "org.springframework..",
+                "org.yaml.snakeyaml..");
     }
 }

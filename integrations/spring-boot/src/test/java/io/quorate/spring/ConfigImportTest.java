@@ -4,56 +4,61 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.Quorate;
 import io.quorate.config.ConfigCheck;
-import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Secret;
-import io.quorate.embedded.EmbeddedEnsemble;
-import io.quorate.spi.Backend;
 import io.quorate.spring.breaker.QuorateBreakerAutoConfiguration;
 import jakarta.validation.constraints.Max;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import org.junit.jupiter.api.AfterEach;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.actuate.env.EnvironmentEndpoint;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
-import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
-import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.validation.annotation.Validated;
 
-/** Applications that import a configuration, on one quorum with an operator. */
-final class ConfigImportTest {
+/** Applications start on an import, and check its changes. */
+final class ConfigImportTest extends ImportFixture {
 
-    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final String ALLOWED = Stream.of(
+                    "discount",
+                    "discuont",
+                    "greeting",
+                    "waitSeconds",
+                    "colours",
+                    "banner",
+                    "digits",
+                    "shipping",
+                    "bank",
+                    "cleaner",
+                    "stock",
+                    "report",
+                    "gifts",
+                    "logging.level",
+                    "quorate")
+            .collect(Collectors.joining("&allow=", "?allow=", ""));
+    private static final String BRIEFLY = "--quorate.operation-timeout=2s";
+    private static final String PRICES = "quorate:prices" + ALLOWED;
 
     @Validated
     @ConfigurationProperties("shipping")
@@ -96,13 +101,7 @@ final class ConfigImportTest {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ImportAutoConfiguration({
-        QuorateAutoConfiguration.class,
-        QuorateBreakerAutoConfiguration.class,
-        PropertyPlaceholderAutoConfiguration.class,
-        RefreshAutoConfiguration.class,
-        ConfigurationPropertiesRebinderAutoConfiguration.class
-    })
+    @ImportAutoConfiguration(QuorateBreakerAutoConfiguration.class)
     @EnableConfigurationProperties({Shipping.class, Bank.class})
     @Import(Prices.class)
     static class Shop {
@@ -114,11 +113,6 @@ final class ConfigImportTest {
 
         @Value("#{'${colours:red}'.split(',')}")
         List<String> colours = List.of();
-
-        @Bean
-        Executor workers(@Value("${workers:1}") int count) {
-            return Executors.newFixedThreadPool(count);
-        }
 
         @Bean
         Runnable cleaner() {
@@ -146,34 +140,15 @@ final class ConfigImportTest {
         }
     }
 
-    private final EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1);
-    private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
-
-    @SuppressWarnings("NullAway.Init")
-    private Quorate operator;
-
-    @SuppressWarnings("NullAway.Init")
-    private ConfigPublisher prices;
-
     @BeforeEach
     void publishPrices() throws InterruptedException {
-        ensemble.start();
-        operator = Quorate.open(ensemble.backend());
-        prices = operator.configPublisher("prices");
         prices.publish(set("discount", "5"));
-    }
-
-    @AfterEach
-    void close() {
-        contexts.forEach(ConfigurableApplicationContext::close);
-        operator.close();
-        ensemble.close();
     }
 
     @Test
     void beansSeeTheValuesAndFollowChanges() throws InterruptedException {
         prices.publish(set("greeting", "moin").set("shipping/maxDays", "4").set("bank.fees[by/wire]", "2"));
-        ApplicationContext shop = start("quorate:prices");
+        ApplicationContext shop = start(PRICES);
         assertThat(shop.getBean(Shop.class).greeting).isEqualTo("moin");
         assertThat(shop.getBean(Shipping.class).getMaxDays()).isEqualTo(4);
         assertThat(shop.getBean(Bank.class).fees()).containsEntry("by/wire", 2);
@@ -193,7 +168,7 @@ final class ConfigImportTest {
 
     @Test
     void applicationRefusesValuesThatItCouldNotStartWith() throws InterruptedException {
-        start("quorate:prices");
+        start(PRICES);
 
         assertRefused(set("discuont", "5"), "discuont: unknown key");
         assertRefused(set("shipping.max-dais", "5"), "shipping.max-dais: unknown key");
@@ -207,7 +182,7 @@ final class ConfigImportTest {
         assertRefused(set("report.cron", "daily"), "report.cron: the value is not valid (Shop.report)");
         assertRefused(set("logging.level.shop", "loud"), "logging.level.shop: the value is not one of");
         assertRefused(set("greeting", "#{T(System).exit(1)}"), "would run it as code");
-        assertRefused(set("greeting", "${greeting}"), "refers to a missing property");
+        assertRefused(set("greeting", "${greeting}"), "refers to itself");
         assertRefused(set("waitSeconds", "T(System).exit(1)"), "would run it as code");
         assertRefused(set("waitSeconds", "two"), "would run it as code");
         assertRefused(set("colours", "'+T(System).exit(1)+'"), "would run it as code");
@@ -217,7 +192,7 @@ final class ConfigImportTest {
         assertRefused(set("stock.every", "often"), "the value is not valid (Shop.countStock)");
         assertThat(prices.check(set("stock.every", "5m")).reasons()).isEmpty();
         assertRefused(set("cleaner.days", "x"), "no valid int");
-        assertRefused(set("quorate.breakers.defaults.failure-ratio", "9"), "at most 1");
+        assertRefused(set("quorate.breakers.defaults.failure-ratio", "9"), "quorate.breakers: refused with");
         assertThat(prices.check(set("quorate.breakers.instances.bank.failure-ratio", "0.9"))
                         .reasons())
                 .isEmpty();
@@ -228,7 +203,7 @@ final class ConfigImportTest {
 
     @Test
     void keyIsKnownIfItIsOverriddenOrLookedUp() throws InterruptedException {
-        ApplicationContext shop = start("quorate:prices", "--greeting=#{T(Math).abs(1)}");
+        ApplicationContext shop = start(PRICES, "--greeting=#{T(Math).abs(1)}");
         assertThat(shop.getEnvironment().getProperty("banner")).isNull();
 
         ConfigCheck check = prices.check(set("greeting", "moin")
@@ -236,7 +211,7 @@ final class ConfigImportTest {
                 .set("bank.pin", "${digits}")
                 .set("digits", "1234"));
 
-        assertThat(check).hasToString("1 of 1 instances accept it");
+        assertThat(check).hasToString("1 of 1 instances accept it; only a restart applies bank.pin");
         assertThat(check.plainKeys()).containsExactly("discount");
     }
 
@@ -247,40 +222,28 @@ final class ConfigImportTest {
         prices.publish(set("discount", "8").set("shipping.max-days", "31"));
         prices.publish(set("shipping.max-days", "1").remove("discount"));
 
-        assertThat(start("quorate:prices").getBean(Prices.class).discount()).isEqualTo(6);
+        assertThat(start(PRICES).getBean(Prices.class).discount()).isEqualTo(6);
     }
 
     @Test
-    void startAfterAFailedOneUsesTheRevisionThatHasWorked() throws InterruptedException {
-        start("quorate:prices");
-        prices.publish(set("workers", "0").set("discount", "6"));
-        assertThatThrownBy(() -> start("quorate:prices")).hasRootCauseInstanceOf(IllegalArgumentException.class);
+    void requiredImportWithoutAValidRevisionFailsAtStartup() throws InterruptedException {
+        String post = "quorate:post?prefix=shipping";
+        start(post, "--discount=1");
+        operator.configPublisher("post").publish(set("max-days", "many").force());
 
-        ApplicationContext shop = start("quorate:prices");
-
-        await().atMost(LIMIT).until(() -> shop.getBean(Prices.class).discount() == 6);
-        assertThatThrownBy(() -> start("quorate:prices"))
-                .as("the next start tries again")
-                .hasMessageContaining("workers");
-    }
-
-    @Test
-    void defaultsCountOnlyIfTheApplicationHasRunBefore() throws InterruptedException {
-        start("quorate:post", "--discount=1");
-        operator.configPublisher("post")
-                .publish(set("shipping.max-days", "many").force());
-
-        assertThat(start("quorate:post", "--discount=1").getBean(Shipping.class).getMaxDays())
+        assertThatThrownBy(() -> start(post, "--discount=1", BRIEFLY))
+                .hasMessageContaining("no valid revision")
+                .hasMessageContaining("shipping.max-days");
+        assertThat(start("optional:" + post, "--discount=1", BRIEFLY)
+                        .getBean(Shipping.class)
+                        .getMaxDays())
                 .isEqualTo(3);
-        assertThatThrownBy(() -> start("quorate:post", "--discount=1", "--spring.application.name=new"))
-                .hasMessageContaining("no valid revision");
-        start("optional:quorate:post", "--discount=1", "--spring.application.name=new");
     }
 
     @Test
     void listingOfAllPropertiesMakesNoKeyKnown() throws InterruptedException {
         prices.publish(set("discuont", "1"));
-        new EnvironmentEndpoint(start("quorate:prices").getEnvironment(), List.of(), Show.ALWAYS).environment(null);
+        new EnvironmentEndpoint(start(PRICES).getEnvironment(), List.of(), Show.ALWAYS).environment(null);
 
         assertRefused(set("discuont", "2"), "unknown key");
     }
@@ -293,7 +256,7 @@ final class ConfigImportTest {
                 .publish(ConfigUpdate.document("maxDays: 7").set("max-days", "6"));
         operator.configPublisher("post").publish(ConfigUpdate.document("max-days: many"));
 
-        ApplicationContext shop = start("quorate:prices,quorate:post?prefix=shipping");
+        ApplicationContext shop = start(PRICES + ",quorate:post?prefix=shipping");
 
         assertThat(shop.getBean(Prices.class).discount()).isEqualTo(5);
         assertThat(shop.getBean(Shipping.class).getMaxDays()).isEqualTo(6);
@@ -303,39 +266,27 @@ final class ConfigImportTest {
     }
 
     @Test
-    void applicationStartsOnItsFileIfTheDataIsLost(@TempDir Path directory) {
-        String location = "quorate:prices?last-good-file=" + directory.resolve("prices");
+    void applicationStartsOnItsFileIfTheDataIsLost(@TempDir Path directory) throws InterruptedException {
+        String location = PRICES + "&last-good-file=" + directory.resolve("prices");
         start(location);
+        prices.delete(true);
 
-        assertThat(start(location, "--quorate.namespace=/empty")
-                        .getBean(Prices.class)
-                        .discount())
-                .isEqualTo(5);
+        assertThat(start(location).getBean(Prices.class).discount()).isEqualTo(5);
     }
 
     @Test
     void importThatCannotWorkEndsTheStart() {
         assertThatThrownBy(() -> start("quorate:")).hasStackTraceContaining("has no valid name");
+        assertThatThrownBy(() -> start("quorate:prices")).hasStackTraceContaining("needs either prefix or allow");
+        assertThatThrownBy(() -> start("quorate:prices?allow=.")).hasStackTraceContaining("cannot have the option");
+        assertThatThrownBy(() -> start(QuorateAnnotationsAutoConfiguration.class, PRICES, "--quorate.enabled=false"))
+                .hasStackTraceContaining("has no effect, because Quorate is switched off");
         assertThatThrownBy(() -> start("quorate:prices?prefx=a")).hasStackTraceContaining("cannot have the option");
-        assertThatThrownBy(() -> start("quorate:prizes")).hasStackTraceContaining("discount: missing");
-    }
-
-    private void assertRefused(ConfigUpdate update, String reason) throws InterruptedException {
-        assertThat(prices.check(update).reasons()).singleElement().asString().contains(reason);
-    }
-
-    private static ConfigUpdate set(String key, String value) {
-        return ConfigUpdate.create().set(key, value).checkWithin(LIMIT);
+        assertThatThrownBy(() -> start("quorate:prizes" + ALLOWED, BRIEFLY))
+                .hasStackTraceContaining("discount: missing");
     }
 
     private ApplicationContext start(String imports, String... arguments) {
-        ConfigurableApplicationContext context = new SpringApplicationBuilder(Shop.class)
-                .web(WebApplicationType.NONE)
-                .properties("spring.config.import=" + imports, "spring.main.banner-mode=off")
-                .initializers(
-                        beans -> ((GenericApplicationContext) beans).registerBean(Backend.class, ensemble::backend))
-                .run(arguments);
-        contexts.add(context);
-        return context;
+        return start(Shop.class, imports, arguments);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.ulisesbocchio.jasyptspringbootstarter.JasyptSpringBootAutoConfiguration;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.lease.Lease;
@@ -38,6 +39,7 @@ final class PostgresTest {
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration(
+            exclude = JasyptSpringBootAutoConfiguration.class,
             excludeName = {
                 "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration",
                 "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration"

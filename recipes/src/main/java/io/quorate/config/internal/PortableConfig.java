@@ -1,70 +1,42 @@
 package io.quorate.config.internal;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.recipe.Fields;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/**
- * Adds the revision and the time of an entry to the stored values of a configuration, because a restored entry has new
- * ones. {@code Head} and {@code PublicationRecord} read the results.
- */
+/** Prepares the stored values of a configuration for a backup, whose entries get new times and meet new sessions. */
 public final class PortableConfig {
 
-    /** The heading of a configuration's root. */
+    /** The heading of a head. */
     public static final String HEAD = "quorate configuration 1";
 
-    /** The heading of a record in the history. */
-    public static final String PUBLICATION = "quorate publication 1";
+    /** The field of a head that lists the sessions of the canary. */
+    public static final String SESSIONS = "sessions";
 
-    /** The heading of a record from a backup. The revision and the time follow it, and then the original record. */
-    public static final String RESTORED_PUBLICATION = "quorate restored publication 1";
+    /** The beginning of a revision. Eight bytes for its time follow. */
+    public static final String REVISION = "quorate configuration revision 1\n";
 
     private PortableConfig() {}
 
-    /** Returns the value of a root or of a record in the history for a backup. Empty for any other entry. */
+    /** Returns the value of a head or a revision for a backup. Empty for any other entry. */
     public static Optional<Bytes> portableValue(Entry entry) {
-        return entry.optionalValue().flatMap(value -> head(entry, value).or(() -> publication(entry, value)));
-    }
-
-    private static Optional<Bytes> head(Entry entry, Bytes value) {
-        return Optional.of(value)
-                .filter(text -> beginsWith(text.toByteArray(), HEAD.getBytes(US_ASCII)))
-                .flatMap(text -> Fields.parse(HEAD, text))
-                .map(fields ->
-                        fields.find("revision").isPresent() ? fields : fields.put("revision", entry.modRevision()))
-                .map(fields -> fields.format(HEAD));
-    }
-
-    private static Optional<Bytes> publication(Entry entry, Bytes value) {
-        byte[] record = value.toByteArray();
-        byte[] heading = withLength(PUBLICATION);
-        if (!beginsWith(record, heading)) {
+        byte[] value = entry.optionalValue().orElse(Bytes.EMPTY).toByteArray();
+        String start = new String(value, 0, Math.min(value.length, REVISION.length()), StandardCharsets.US_ASCII);
+        if (start.startsWith(HEAD)) {
+            // Another backend may give the same numbers to other sessions.
+            return Fields.parse(HEAD, Bytes.of(value))
+                    .filter(fields -> fields.find(SESSIONS).isPresent())
+                    .map(fields -> fields.put(SESSIONS, "").format(HEAD));
+        }
+        ByteBuffer buffer = ByteBuffer.wrap(value);
+        int time = REVISION.length();
+        if (!start.equals(REVISION) || value.length < time + Long.BYTES || buffer.getLong(time) != 0) {
             return Optional.empty();
         }
-        byte[] restored = withLength(RESTORED_PUBLICATION);
-        int rest = record.length - heading.length;
-        return Optional.of(Bytes.of(ByteBuffer.allocate(restored.length + 2 * Long.BYTES + rest)
-                .put(restored)
-                .putLong(entry.createRevision())
-                .putLong(entry.createdAt().toEpochMilli())
-                .put(record, heading.length, rest)
-                .array()));
-    }
-
-    /** Returns a heading as {@link java.io.DataOutput#writeUTF} writes it. */
-    private static byte[] withLength(String heading) {
-        return ByteBuffer.allocate(Short.BYTES + heading.length())
-                .putShort((short) heading.length())
-                .put(heading.getBytes(US_ASCII))
-                .array();
-    }
-
-    private static boolean beginsWith(byte[] value, byte[] prefix) {
-        return value.length >= prefix.length && Arrays.equals(value, 0, prefix.length, prefix, 0, prefix.length);
+        return Optional.of(
+                Bytes.of(buffer.putLong(time, entry.createdAt().toEpochMilli()).array()));
     }
 }

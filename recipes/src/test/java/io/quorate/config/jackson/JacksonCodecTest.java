@@ -184,6 +184,11 @@ final class JacksonCodecTest {
         }
 
         @Override
+        public void needsRestart(String key) {
+            throw new AssertionError("a document needs no restart");
+        }
+
+        @Override
         public void secret(String key) {
             lines.add(key + ": secret");
         }

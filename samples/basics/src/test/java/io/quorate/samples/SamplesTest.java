@@ -9,6 +9,7 @@ import io.quorate.samples.breaker.ReconfiguredBreaker;
 import io.quorate.samples.breaker.SharedBreaker;
 import io.quorate.samples.config.FirstConfig;
 import io.quorate.samples.config.LiveConfiguration;
+import io.quorate.samples.config.SafeRollout;
 import io.quorate.samples.custom.OwnLock;
 import io.quorate.samples.custom.PageViews;
 import io.quorate.samples.custom.PrintJobs;
@@ -226,7 +227,7 @@ final class SamplesTest {
 
         // Whether the reason has arrived by then is a matter of moments.
         assertThat(lines.remove(Output.indexOf(lines, "status")))
-                .matches("status 0 of 1 instances run revision \\d+; shop-1 kept \\d+.*");
+                .matches("status 0 of 1 instances run revision 3; shop-1 kept 2.*");
         assertThat(lines)
                 .containsExactly(
                         "runs Shop[pool=Pool[minSize=2, maxSize=8, timeout=PT30S], upload=10MiB, password=******]",
@@ -243,6 +244,12 @@ final class SamplesTest {
                         " ana rolls back to what she published",
                         "changed [pool/maxSize]",
                         "runs Pool[minSize=2, maxSize=8, timeout=PT30S]");
+    }
+
+    @Test
+    void rolloutWithdrawsAValueThatBreaksAnInstance() throws Exception {
+        assertThat(Output.of(() -> SafeRollout.main(new String[0])))
+                .containsExactly("shop-1 is unhealthy: no payment succeeds", "2 of 2 instances run revision 1");
     }
 
     @ParameterizedTest

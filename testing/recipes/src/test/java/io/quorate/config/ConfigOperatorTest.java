@@ -11,16 +11,15 @@ import io.quorate.QuorateListener;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
 import io.quorate.config.ConfigPublisher.Content;
+import io.quorate.config.ConfigPublisher.Overview;
 import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigPublisher.Status;
 import io.quorate.config.ConfigSnapshot.Origin;
-import io.quorate.config.ConfigWatcher.Rejection;
 import io.quorate.recipes.testing.ImposedLimit;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.RecipeContract;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +30,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tools of an operator: blocking calls, the views of all configurations, events, and the override file. */
+/** The tools of an operator: blocking calls, the views of all configurations, and events. */
 final class ConfigOperatorTest extends RecipeContract {
 
     private static final String NAME = "shop";
@@ -40,11 +39,6 @@ final class ConfigOperatorTest extends RecipeContract {
     record Limits(int min, int max) {}
 
     private final ModelFixture model = new ModelFixture(1, Duration.ZERO);
-    private final Path overrides;
-
-    ConfigOperatorTest(@TempDir Path directory) {
-        this.overrides = directory.resolve("overrides");
-    }
 
     @Override
     public BackendFixture newFixture() {
@@ -65,8 +59,10 @@ final class ConfigOperatorTest extends RecipeContract {
         assertThat(publisher.diff(first.revision(), second.revision()))
                 .hasToString(first.revision() + " -> " + second.revision() + ", - min, + step, * max");
         Publication third = publisher.rollbackTo(first.revision(), "bo");
-        assertThat(publisher.history()).containsExactly(third, second, first);
-        assertThat(third.toString()).contains("bo", "Roll back to revision " + first.revision());
+        assertThat(publisher.history())
+                .extracting(ConfigPublisher.Revision::revision)
+                .containsExactly(3L, 2L, 1L);
+        assertThat(publisher.history().get(0).toString()).contains("bo", "Roll back to revision 1");
         assertThat(publisher.current()).isEqualTo(new Content(third.revision(), update.applyTo(ConfigEntries.EMPTY)));
         assertThat(publisher.status()).hasToString("0 of 0 instances run revision " + third.revision());
         assertThat(publisher.name()).isEqualTo(NAME);
@@ -83,7 +79,8 @@ final class ConfigOperatorTest extends RecipeContract {
                         instance("a", 17, Optional.empty()),
                         instance("b", 0, refusal),
                         instance("c", 0, refusal),
-                        instance("d", -1, Optional.empty())));
+                        instance("d", -1, Optional.empty())),
+                Optional.empty());
 
         assertThat(status).hasToString("1 of 4 instances run revision 17; b, c kept 0: max: missing; d run none");
         assertThat(status.refusing()).extracting(Status.Instance::owner).containsExactly("b", "c");
@@ -99,8 +96,7 @@ final class ConfigOperatorTest extends RecipeContract {
         watcher().publishStatus(false).start(open("silent"));
         settle();
 
-        Map<String, Content> published =
-                Map.of(NAME, new Content(revision, limits(1, 2).applyTo(ConfigEntries.EMPTY)));
+        Map<String, Overview> published = Map.of(NAME, new Overview(revision, Optional.empty()));
         assertThat(contents.current()).isEqualTo(published);
         assertThat(instances.current().get(NAME))
                 .extracting(Status.Instance::owner, Status.Instance::revision, Status.Instance::origin)
@@ -108,10 +104,10 @@ final class ConfigOperatorTest extends RecipeContract {
 
         watcher.close();
         await(tool.commitAsync(Commit.builder()
-                .update(ConfigKeys.of(NAME).root(), Bytes.utf8("quorate configuration 2\n"))
+                .update(ConfigKeys.of(tool, NAME).head(), Bytes.utf8("quorate configuration 2\n"))
                 .build()));
         settle();
-        assertThat(contents.current()).as("a newer format is skipped").isEqualTo(published);
+        assertThat(contents.current()).as("a newer format is still listed").containsOnlyKeys(NAME);
         assertThat(instances.current()).isEmpty();
     }
 
@@ -122,7 +118,7 @@ final class ConfigOperatorTest extends RecipeContract {
         watcher().start(client);
         settle();
         model.service().keys().stream()
-                .filter(key -> key.isChildOf(ConfigKeys.of(NAME).status()))
+                .filter(key -> key.isChildOf(ConfigKeys.of(client, NAME).instances()))
                 .toList()
                 .forEach(model::deleteRaw);
 
@@ -153,52 +149,60 @@ final class ConfigOperatorTest extends RecipeContract {
     }
 
     @Test
-    void overrideAppliesToTheLastGoodStateIfTheNewestIsInvalid() throws IOException {
+    void nameThatIsOnlyWatchedOrCheckedLeavesNoEntry() {
         Quorate client = open("a");
-        long good = publish(client, limits(1, 2));
-        ConfigWatcher<Limits> watcher = watcher().start(client);
+        watcher().start(client);
         settle();
-        long bad = publish(client, ConfigUpdate.create().set("min", "many"));
+        await(open("operator").configPublisher(NAME).checkAsync(limits(1, 2)));
 
-        override("max=5");
+        model.expire(session(client));
+        await(client.closeAsync());
+        model.time().advance(Duration.ofMinutes(5));
 
-        assertThat(watcher.current().value()).isEqualTo(new Limits(1, 5));
-        assertThat(watcher.current().revision()).isEqualTo(good);
-        assertThat(watcher.rejection().map(Rejection::revision)).contains(bad);
-
-        override("max=\\u12");
-        assertThat(watcher.rejection().map(Rejection::revision)).contains(0L);
-        override("max=5");
-        assertThat(watcher.rejection().map(Rejection::revision)).contains(bad);
+        assertThat(model.service().keys()).noneMatch(key -> key.segments().contains(NAME));
     }
 
     @Test
-    void invalidOverrideDoesNotPreventTheStart() throws IOException {
+    void statusSaysWhichKeysNeedARestart() {
         Quorate client = open("a");
+        ConfigPublisher publisher = client.configPublisher(NAME);
         publish(client, limits(1, 2));
-        override("max=0");
-
-        ConfigWatcher<Limits> watcher = watcher().start(client);
+        ConfigWatcher.builder(NAME, new ReadsMinOnce("1")).start(client);
         settle();
 
-        assertThat(watcher.current().value()).isEqualTo(new Limits(1, 2));
-        assertThat(watcher.rejection().map(Rejection::origin)).contains(Origin.OVERRIDE_FILE);
+        assertThat(await(publisher.publishAsync(limits(0, 2))).check().orElseThrow())
+                .hasToString("1 of 1 instances accept it; only a restart applies min");
+        settle();
+        assertThat(await(publisher.statusAsync()))
+                .hasToString("0 of 1 instances run revision 2; a have 2, but only a restart applies min");
+
+        publish(client, ConfigUpdate.rollbackTo(1));
+        assertThat(await(publisher.statusAsync())).hasToString("1 of 1 instances run revision 3");
     }
 
     @Test
-    void statusShowsAnUnreadableOverrideFileUntilItIsRepaired() throws IOException {
+    void statusSaysThatAListenerHasFailed() {
         Quorate client = open("a");
+        ConfigPublisher publisher = client.configPublisher(NAME);
+        watcher().start(client).onChange(change -> {
+            if (change.after().changedKeys().contains("max")
+                    && change.after().value().max() == 13) {
+                throw new IllegalStateException("hunter2");
+            }
+        });
+
+        publish(client, limits(1, 13));
+        assertThat(await(publisher.statusAsync()))
+                .hasToString("0 of 1 instances run revision 1; a have 1, but failed to apply it:"
+                        + " a listener threw java.lang.IllegalStateException");
+
+        publish(client, limits(2, 13));
+        assertThat(await(publisher.statusAsync()).upToDate())
+                .as("the listener still has to apply max")
+                .isEmpty();
+
         publish(client, limits(1, 2));
-        ConfigWatcher<Limits> watcher = watcher().start(client);
-        override("max=5");
-        ConfigSnapshot<Limits> before = watcher.current();
-
-        override("max=\\u12");
-        assertThat(await(client.configPublisher(NAME).statusAsync()).refusing()).hasSize(1);
-        override("max=5");
-
-        assertThat(await(client.configPublisher(NAME).statusAsync()).refusing()).isEmpty();
-        assertThat(watcher.current()).isSameAs(before);
+        assertThat(await(publisher.statusAsync()).upToDate()).hasSize(1);
     }
 
     @Test
@@ -216,12 +220,12 @@ final class ConfigOperatorTest extends RecipeContract {
     }
 
     @Test
-    void lastGoodFileServesAtOnceIfTheBackendRefuses() throws IOException {
-        Path file = overrides.resolveSibling("last-good");
+    void lastGoodFileServesAtOnceIfTheBackendRefuses(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("last-good");
         Quorate operator = open("operator");
         ConfigPublisher publisher = operator.configPublisher(NAME);
         publish(operator, limits(1, 2));
-        new LastGoodConfig(file, NAME).write(await(publisher.currentAsync()));
+        new LastGoodConfig(file, NAME, operator.context().backendAddress()).write(await(publisher.currentAsync()));
         ImposedLimit limit = new ImposedLimit(ImposedLimit.Kind.WATCHES);
         Quorate client = open(limit.backend(model), options("a"));
         Subscription reached = limit.reach(model, client, 0);
@@ -242,8 +246,6 @@ final class ConfigOperatorTest extends RecipeContract {
     private ConfigWatcher.Builder<Limits> watcher() {
         return ConfigWatcher.builder(NAME, Limits.class)
                 .require(limits -> limits.min() <= limits.max(), "min is above max")
-                .overrideFile(overrides)
-                .overridePollInterval(Duration.ofMillis(300))
                 .clock(() -> NOON);
     }
 
@@ -252,7 +254,8 @@ final class ConfigOperatorTest extends RecipeContract {
     }
 
     private static Status.Instance instance(String owner, long revision, Optional<Status.Refusal> refusal) {
-        return new Status.Instance(owner, new SessionId(1), revision, Optional.empty(), refusal, List.of());
+        return new Status.Instance(
+                owner, new SessionId(1), revision, Optional.empty(), refusal, Optional.empty(), List.of(), List.of());
     }
 
     private long publish(Quorate client, ConfigUpdate update) {
@@ -260,11 +263,6 @@ final class ConfigOperatorTest extends RecipeContract {
                 await(client.configPublisher(NAME).publishAsync(update.force())).revision();
         settle();
         return revision;
-    }
-
-    private void override(String text) throws IOException {
-        Files.writeString(overrides, text);
-        settle();
     }
 
     private void settle() {

@@ -1,21 +1,20 @@
 package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreakerOptions;
+import io.quorate.internal.PlainText;
 import io.quorate.spi.testing.ModelFixture;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
@@ -80,31 +79,13 @@ final class EditorTextTest {
 
     @ParameterizedTest
     @EnumSource
-    void overrideFileIsReadHoweverItWasSaved(Saved saved) throws IOException {
+    void propertiesFileIsReadHoweverItWasSaved(Saved saved) {
         StringBuilder lines = new StringBuilder();
         TEXTS.forEach(
                 (key, value) -> lines.append(key).append(" = ").append(value).append('\n'));
-        Path file = Files.write(directory.resolve("override"), saved.bytes(lines.toString()));
 
-        assertThat(read(ConfigWatcher.builder("shop", Shop.class).overrideFile(file)))
-                .isEqualTo(SHOP);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void firstCommentOfAnOverrideFileIsNoKey(Saved saved) throws IOException {
-        Path file = Files.write(directory.resolve("override"), saved.bytes("# of ana\nname = x\nmax = 1\n"));
-
-        assertThat(read(ConfigWatcher.builder("shop", Small.class).overrideFile(file)))
-                .isEqualTo(new Small("x", 1));
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void overridingDocumentIsReadHoweverItWasSaved(Saved saved) throws IOException {
-        Path file = Files.write(directory.resolve("override"), saved.bytes(JSON));
-
-        assertThat(read(documents().overrideFile(file))).isEqualTo("{\"name\":\"Größe\",\"max\":8}");
+        assertThat(PlainText.parseProperties(saved.bytes(lines.toString()))).isEqualTo(TEXTS);
+        assertThat(PlainText.parseProperties(saved.bytes("# of ana\n" + lines))).isEqualTo(TEXTS);
     }
 
     @ParameterizedTest
@@ -136,7 +117,7 @@ final class EditorTextTest {
     void contentIsKeptUnchangedInTheLastGoodFile(Saved saved) throws IOException {
         ConfigPublisher.Content content =
                 new ConfigPublisher.Content(7, ConfigEntries.of(Map.of("text", Bytes.of(saved.bytes("a\nb\n")))));
-        LastGoodConfig file = new LastGoodConfig(directory.resolve("last-good"), "shop");
+        LastGoodConfig file = new LastGoodConfig(directory.resolve("last-good"), "shop", "staging");
         file.write(content);
 
         assertThat(file.read()).contains(content);
@@ -174,59 +155,24 @@ final class EditorTextTest {
     }
 
     @Test
-    void fileInAnotherEncodingIsRefusedWithAdvice() throws IOException {
-        Path file = Files.write(directory.resolve("override"), "name=Größe\n".getBytes(StandardCharsets.ISO_8859_1));
-        ConfigWatcher<Shop> watcher =
-                ConfigWatcher.builder("shop", Shop.class).overrideFile(file).start(client);
-
-        model.eventually(() -> watcher.rejection().isPresent(), "the file is refused");
-        assertThat(watcher.rejection().orElseThrow().reasons())
-                .singleElement()
-                .asString()
-                .contains("not UTF-8; save it in that encoding");
+    void fileInAnotherEncodingIsRefusedWithAdvice() {
+        assertThatThrownBy(() -> PlainText.parseProperties("name=Größe\n".getBytes(StandardCharsets.ISO_8859_1)))
+                .hasMessageContaining("not UTF-8; save it in that encoding");
     }
 
     @Test
-    void unreadableFileIsReportedOnceWhateverItsName() throws IOException {
-        Path file = Files.createDirectory(directory.resolve("over\nride\u202e"));
-        ConfigWatcher<Small> watcher =
-                ConfigWatcher.builder("shop", Small.class).overrideFile(file).start(client);
-        List<ConfigWatcher.Rejection> rejections = new ArrayList<>();
-        watcher.onRejection(rejections::add);
+    void escapedSpaceAtTheEndOfALineIsKept() {
+        String file = "escaped = a\\ \nboth = b\\  \nfolder = C:\\\\shop\\\\  \n";
 
-        model.time().advance(Duration.ofMinutes(1));
-
-        assertThat(rejections).hasSize(1);
-    }
-
-    @Test
-    void fileThatIsRepairedIsNoLongerRefused() throws IOException {
-        Path file = Files.writeString(directory.resolve("override"), "name=x\nmax=1\n");
-        ConfigWatcher<Small> watcher =
-                ConfigWatcher.builder("shop", Small.class).overrideFile(file).start(client);
-        model.await(watcher.awaitAsync(any -> true));
-
-        Files.writeString(file, "name=\\u12\nmax=1\n");
-        model.eventually(() -> watcher.rejection().isPresent(), "the file is refused");
-        Files.writeString(file, "name=x\nmax=1\n");
-        model.eventually(() -> watcher.rejection().isEmpty(), "the file is accepted again");
-        assertThat(watcher.current().value()).isEqualTo(new Small("x", 1));
-    }
-
-    @Test
-    void escapedSpaceAtTheEndOfALineIsKept() throws IOException {
-        Path file = directory.resolve("override");
-        Files.writeString(file, "escaped = a\\ \nboth = b\\  \nfolder = C:\\\\shop\\\\  \n");
-
-        assertThat(read(ConfigWatcher.builder("shop", ConfigCodec.raw()).overrideFile(file)))
-                .isEqualTo(ConfigEntries.ofText(Map.of("escaped", "a ", "both", "b ", "folder", "C:\\shop\\")));
+        assertThat(PlainText.parseProperties(file.getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo(Map.of("escaped", "a ", "both", "b ", "folder", "C:\\shop\\"));
     }
 
     /** Documents without their white space. */
     private static ConfigWatcher.Builder<String> documents() {
         ConfigCodec<String> codec =
                 entries -> entries.text(ConfigEntries.DOCUMENT).orElseThrow().replaceAll("\\s", "");
-        return ConfigWatcher.builder("shop", codec).singleEntry(true);
+        return ConfigWatcher.builder("shop", codec);
     }
 
     private <T> T read(ConfigWatcher.Builder<T> builder) {

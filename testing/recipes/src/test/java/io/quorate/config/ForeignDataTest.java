@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ForeignDataTest {
 
     private static final Key ROOT = Key.of("/config/shop");
+    private static final Key HEAD = ROOT.child(".head");
 
     record Limit(int max) {}
 
@@ -43,34 +45,29 @@ final class ForeignDataTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "quorate configuration 2\nnumber=2\nslot=.\n",
+                "quorate configuration 2\nlast=2\nhistory=2\nlimit=20\n",
                 "quorate configuration 17\r\n",
                 "quorate configuration 1\n",
-                "quorate configuration 1\nnumber=two\nslot=.\n",
-                "quorate configuration 1\nnumber=-3\nslot=.\n",
-                "quorate configuration 1\nnumber=2\nslot=a/b\n",
-                "quorate configuration 1\nnumber=2\nslot=..\n",
-                "quorate configuration 1\nnumber=2\nslot=max\n",
-                "quorate configuration 1\nnumber=2\nslot=\n"
+                "quorate configuration 1\nlast=2\nhistory=two\nlimit=20\n",
+                "quorate configuration 1\nlast=2\nhistory=-3\nlimit=20\n",
+                "quorate configuration 1\nlast=2\nhistory=3\nlimit=20\n",
+                "quorate configuration 1\nlast=2\nhistory=\nlimit=20\n",
+                "quorate configuration 1\nlast=2\nhistory=1\nlimit=0\n",
+                "quorate configuration 1\nlast=2\nhistory=1\nlimit=20\ncanary=2\nsessions=x\n",
+                "max=666"
             })
     void headThatIsNotUnderstoodIsRefusedWithItsReason(String head) {
         publish(1);
         ConfigWatcher<Limit> watcher = watch();
-        ConfigWatcher<ConfigEntries> document = ConfigWatcher.builder("shop", ConfigCodec.raw())
-                .singleEntry(true)
-                .start(client);
-        Bytes good = model.await(session.get(ROOT, Read.LATEST))
+        Bytes good = model.await(session.get(HEAD, Read.LATEST))
                 .flatMap(Entry::optionalValue)
                 .orElseThrow();
 
-        model.await(session.commit(Commit.builder()
-                .update(ROOT, Bytes.utf8(head))
-                .update(ROOT.child("max"), Bytes.utf8("666"))
-                .build()));
+        model.await(
+                session.commit(Commit.builder().update(HEAD, Bytes.utf8(head)).build()));
         model.eventually(() -> watcher.rejection().isPresent(), "the state is refused");
 
         assertThat(watcher.current().value()).isEqualTo(new Limit(1));
-        assertThat(document.current().value().text("max")).contains("1");
         assertThat(watcher.rejection().orElseThrow().reasons())
                 .singleElement()
                 .asString()
@@ -78,11 +75,11 @@ final class ForeignDataTest {
                 .containsAnyOf("update this program", "is damaged");
         assertThat(failureOf(publisher.publishAsync(ConfigUpdate.create().set("max", "3"))))
                 .isInstanceOf(InvalidConfigException.class);
-        assertThat(model.await(session.get(ROOT, Read.LATEST)).orElseThrow().value())
+        assertThat(model.await(session.get(HEAD, Read.LATEST)).orElseThrow().value())
                 .as("nothing was changed")
                 .isEqualTo(Bytes.utf8(head));
 
-        model.await(session.commit(Commit.builder().update(ROOT, good).build()));
+        model.await(session.commit(Commit.builder().update(HEAD, good).build()));
         publish(4);
         model.eventually(() -> watcher.current().value().max() == 4, "the next publish arrives");
         close();
@@ -110,15 +107,14 @@ final class ForeignDataTest {
                     .as("%s", failure)
                     .isTrue();
         }
-        // More than the history keeps, so that old records are deleted, and one that goes through the archive.
+        // More than the history keeps, so that old records are deleted.
         for (int max = 2; max < 30; max++) {
             publish(max);
         }
-        publishLarge();
         publish(30);
         model.eventually(
                 () -> watcher.latest().map(ConfigSnapshot::value).orElseThrow().max() == 30, "all publishes arrive");
-        assertThat(model.await(publisher.historyAsync())).hasSize(ConfigUpdate.HISTORY_LIMIT);
+        assertThat(model.await(publisher.historyAsync())).hasSize(ConfigUpdate.DEFAULT_HISTORY);
         for (Key place : places()) {
             if (!place.startsWith(ROOT)) {
                 assertThat(model.await(session.get(place, Read.LATEST)))
@@ -129,13 +125,46 @@ final class ForeignDataTest {
         close();
     }
 
+    @Test
+    void damagedRevisionIsSkippedAndCanBeReplaced() {
+        publish(1);
+        publish(2);
+        model.await(session.commit(Commit.builder()
+                .update(Key.of("/config-revisions/shop/2"), Bytes.utf8("torn"))
+                .build()));
+
+        ConfigWatcher<Limit> watcher = watch();
+
+        assertThat(watcher.current().revision()).isEqualTo(1);
+        assertThat(watcher.rejection().orElseThrow().reasons().get(0)).contains("damaged");
+        assertThat(failureOf(publisher.publishAsync(ConfigUpdate.create().set("max", "3"))))
+                .hasMessageContaining("roll back, or replace the whole configuration");
+        publish(3);
+        model.eventually(() -> watcher.current().value().max() == 3, "the replacement arrives");
+        close();
+    }
+
+    @Test
+    void configurationWithADamagedHeadCanBeDeleted() {
+        publish(1);
+        model.await(
+                session.commit(Commit.builder().update(HEAD, Bytes.utf8("torn")).build()));
+
+        model.await(publisher.deleteAsync(false));
+        publish(2);
+
+        assertThat(watch().current().revision()).isEqualTo(1);
+        close();
+    }
+
     /** Places below each part of a configuration. Some have children, which keep their parent from being deleted. */
     private static List<Key> places() {
         List<Key> places = new ArrayList<>();
         places.add(ROOT.resolve(".foreign/max"));
-        for (String part : List.of("history", "archive", "staging", "status")) {
+        places.add(ROOT.child("max"));
+        for (String part : List.of("revisions", "status")) {
             Key root = Key.of("/config-" + part).resolve("shop");
-            for (String name : List.of("foreign", "7", "-1", "x-1", "orders/000000000001", "orders/000000000001-5")) {
+            for (String name : List.of("foreign", "07", "-1", "x-1", "orders/1", "orders/5")) {
                 places.add(root.resolve(name));
             }
         }
@@ -144,7 +173,11 @@ final class ForeignDataTest {
 
     private static Bytes foreign(Random random) {
         List<String> headings = List.of(
-                "quorate publication 2", "quorate publication 1", "quorate configuration status 2", "\u0000\u0016", "");
+                "quorate configuration revision 2",
+                "quorate configuration revision 1\n",
+                "quorate configuration status 2",
+                "\u0000\u0016",
+                "");
         byte[] heading = headings.get(random.nextInt(headings.size())).getBytes(StandardCharsets.UTF_8);
         byte[] bytes = new byte[heading.length + random.nextInt(40)];
         random.nextBytes(bytes);
@@ -161,14 +194,6 @@ final class ForeignDataTest {
     private void publish(int max) {
         model.await(publisher.publishAsync(
                 ConfigUpdate.replaceAll(ConfigEntries.ofText(Map.of("max", Integer.toString(max))))));
-    }
-
-    private void publishLarge() {
-        ConfigUpdate large = ConfigUpdate.create();
-        for (int i = 0; i < 200; i++) {
-            large = large.set("key" + i, "x");
-        }
-        model.await(publisher.publishAsync(large.force()));
     }
 
     private @Nullable Throwable failureOf(CompletableFuture<?> future) {

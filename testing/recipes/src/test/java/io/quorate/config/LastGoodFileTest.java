@@ -2,24 +2,25 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.testing.ModelFixture;
+import io.quorate.testing.AlteredBackend;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the last good file is used, and what gets into it. */
@@ -27,7 +28,6 @@ final class LastGoodFileTest {
 
     private static final String NAME = "shop";
     private static final int IN_THE_FILE = 7;
-    private static final int OVERRIDDEN = 1_000;
 
     record Limit(int max) {}
 
@@ -45,11 +45,11 @@ final class LastGoodFileTest {
             Duration fallbackDelay = Duration.ofMillis(200 + random.nextInt(3_000));
             Duration silence = Duration.ofMillis(random.nextInt(6_000));
             Path path = directory.resolve("last-good-" + seed);
-            new LastGoodConfig(path, NAME)
-                    .write(new ConfigPublisher.Content(99, ConfigEntries.ofText(Map.of("max", "" + IN_THE_FILE))));
             publish(model, published);
 
             Quorate client = options(model).openLazily(silentFor(silence, model));
+            new LastGoodConfig(path, NAME, client.context().backendAddress())
+                    .write(new ConfigPublisher.Content(99, ConfigEntries.ofText(Map.of("max", "" + IN_THE_FILE))));
             List<Integer> seen = new ArrayList<>();
             limits().lastGoodFile(path)
                     .fallbackDelay(fallbackDelay)
@@ -76,46 +76,32 @@ final class LastGoodFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void fileHoldsWhatWasPublishedAndNeverAnOverride(long seed) throws IOException {
-        ModelFixture model = new ModelFixture(seed, Duration.ofMillis(2));
-        RandomGenerator random = model.time().random();
+    @CsvSource({"production, /shop", "staging, /other"})
+    void fileOfAnotherBackendOrNamespaceIsRefused(String address, String namespace) {
+        ModelFixture model = new ModelFixture(1, Duration.ZERO);
         Path path = directory.resolve("last-good");
-        Path override = directory.resolve("override");
-        Quorate client = model.await(options(model).openAsync(model.backend()));
-        limits().lastGoodFile(path)
-                .overrideFile(override)
-                .overridePollInterval(Duration.ofMillis(50))
-                .start(client);
-        Map<Long, ConfigEntries> published = new HashMap<>();
-        for (int i = 0; i < 60; i++) {
-            switch (random.nextInt(5)) {
-                case 0 -> Files.writeString(override, "max=" + (OVERRIDDEN + i));
-                case 1 -> Files.writeString(override, "max=-1");
-                case 2 -> Files.deleteIfExists(override);
-                default -> {
-                    ConfigEntries entries = ConfigEntries.ofText(Map.of("max", "" + (i - 10)));
-                    ConfigPublisher.Publication publication = model.await(client.configPublisher(NAME)
-                            .publishAsync(ConfigUpdate.replaceAll(entries).force()));
-                    published.put(publication.revision(), entries);
-                }
-            }
-            model.time().advance(Duration.ofMillis(random.nextInt(150)));
-            new LastGoodConfig(path, NAME).read().ifPresent(kept -> {
-                assertThat(published).containsEntry(kept.revision(), kept.entries());
-                assertThat(Integer.parseInt(kept.entries().text("max").orElseThrow()))
-                        .as("good without an override")
-                        .isNotNegative();
-            });
-        }
-        Files.deleteIfExists(override);
+        Quorate staging = options(model).namespace(Key.of("/shop")).openLazily(at("staging", model));
         model.await(
-                client.configPublisher(NAME).publishAsync(ConfigUpdate.create().set("max", "500")));
-        model.time().advance(Duration.ofSeconds(1));
-        assertThat(new LastGoodConfig(path, NAME).read().orElseThrow().entries().text("max"))
-                .contains("500");
-        model.await(client.closeAsync());
+                staging.configPublisher(NAME).publishAsync(ConfigUpdate.create().set("max", "1")));
+        model.await(limits().lastGoodFile(path).start(staging).awaitAsync(any -> true));
+        model.await(staging.closeAsync());
+        model.stopService();
+
+        Quorate other = options(model).namespace(Key.of(namespace)).openLazily(at(address, model));
+        ConfigWatcher<Limit> watcher = limits().lastGoodFile(path).start(other);
+        model.eventually(() -> watcher.rejection().isPresent(), "the file is refused");
+
+        assertThat(watcher.latest()).isEmpty();
+        assertThat(watcher.rejection().orElseThrow().reasons().get(0))
+                .contains("it comes from namespace /shop of 'staging'", address);
+        model.await(other.closeAsync());
         model.close();
+    }
+
+    private static Backend at(String address, ModelFixture model) {
+        return AlteredBackend.intercepting(
+                model.newBackend(),
+                (target, method, arguments, call) -> method.equals("address") ? address : call.get());
     }
 
     private static ConfigWatcher.Builder<Limit> limits() {

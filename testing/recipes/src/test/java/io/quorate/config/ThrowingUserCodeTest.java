@@ -10,15 +10,11 @@ import io.quorate.spi.testing.ModelFixture;
 import io.quorate.spi.testing.VirtualEventLoop;
 import io.quorate.support.Gate;
 import io.quorate.testing.ThrowingOnce;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -50,16 +46,12 @@ final class ThrowingUserCodeTest {
         }
     }
 
-    @TempDir
-    @SuppressWarnings("NullAway.Init")
-    Path directory;
-
     @ParameterizedTest
     @EnumSource
-    void nextCorrectEventArrivesAfterUserCodeThrew(UserCode code) throws IOException {
+    void nextCorrectEventArrivesAfterUserCodeThrew(UserCode code) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             ModelFixture model = new ModelFixture(seed, Duration.ofMillis(seed % 4));
-            new Run(model, code, directory.resolve("override-" + seed)).play();
+            new Run(model, code).play();
             model.close();
         }
     }
@@ -69,16 +61,14 @@ final class ThrowingUserCodeTest {
         private final ModelFixture model;
         private final RandomGenerator random;
         private final UserCode code;
-        private final Path overrides;
         private final ThrowingOnce fault;
         private final Quorate client;
         private final ConfigWatcher<Limit> watcher;
 
-        Run(ModelFixture model, UserCode code, Path overrides) {
+        Run(ModelFixture model, UserCode code) {
             this.model = model;
             this.random = model.time().random();
             this.code = code;
-            this.overrides = overrides;
             this.fault = new ThrowingOnce(random.nextInt(12), random);
             EventLoop callbacks =
                     new ThrowingScheduler(model.time().newEventLoop("callbacks"), () -> at(UserCode.SCHEDULER));
@@ -105,9 +95,7 @@ final class ThrowingUserCodeTest {
                     .clock(() -> {
                         at(UserCode.CLOCK);
                         return Instant.EPOCH;
-                    })
-                    .overrideFile(overrides)
-                    .overridePollInterval(Duration.ofMillis(50));
+                    });
         }
 
         private void at(UserCode here) {
@@ -116,38 +104,28 @@ final class ThrowingUserCodeTest {
             }
         }
 
-        void play() throws IOException {
+        void play() {
             for (int i = 0; i < 12; i++) {
                 happen(i);
                 model.time().advance(Duration.ofMillis(random.nextInt(400)));
             }
             model.startService();
             fault.disarm();
-            Files.deleteIfExists(overrides);
 
             publishSurely(1_000);
             arrives(1_000, "a publish");
-            Files.writeString(overrides, "max=1001");
-            arrives(1_001, "an override");
-            publishSurely(1_002);
-            Files.delete(overrides);
-            arrives(1_002, "the end of an override");
             assertThat(watcher.rejection()).isEmpty();
             assertThat(model.time().uncaught()).isEmpty();
             model.await(client.closeAsync());
         }
 
-        private void happen(int i) throws IOException {
-            switch (random.nextInt(6)) {
-                case 0 -> Files.writeString(overrides, "max=" + (100 + i));
-                case 1 -> Files.writeString(overrides, "max=-1");
-                case 2 -> Files.deleteIfExists(overrides);
-                case 3 -> {
-                    model.stopService();
-                    model.time().advance(Duration.ofMillis(random.nextInt(10_000)));
-                    model.startService();
-                }
-                default -> publish(code == UserCode.CONSTRUCTOR && random.nextInt(3) == 0 ? Limit.POISON : i - 2);
+        private void happen(int i) {
+            if (random.nextInt(4) == 0) {
+                model.stopService();
+                model.time().advance(Duration.ofMillis(random.nextInt(10_000)));
+                model.startService();
+            } else {
+                publish(code == UserCode.CONSTRUCTOR && random.nextInt(3) == 0 ? Limit.POISON : i - 2);
             }
         }
 

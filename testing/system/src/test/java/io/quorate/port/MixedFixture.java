@@ -58,6 +58,11 @@ final class MixedFixture extends ZooKeeperFixture {
         }
 
         @Override
+        public String address() {
+            return remote.address();
+        }
+
+        @Override
         public CompletableFuture<BackendView> describe() {
             return remote.describe();
         }

@@ -1,21 +1,22 @@
 package io.quorate.cli;
 
+import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
-import io.quorate.config.ConfigCheck;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher;
+import io.quorate.config.ConfigPublisher.Canary;
 import io.quorate.config.ConfigPublisher.Content;
-import io.quorate.config.ConfigPublisher.Publication;
+import io.quorate.config.ConfigPublisher.Revision;
 import io.quorate.config.ConfigPublisher.Status;
-import io.quorate.config.ConfigRefusedException;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
-import io.quorate.internal.PlainText;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,6 +24,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
@@ -37,10 +40,21 @@ import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** Reads, watches and changes configurations. */
-@Command(name = "config", description = "Reads, watches and changes a configuration.")
+@Command(
+        name = "config",
+        description = "Reads, watches and changes a configuration.",
+        footer = {
+            "",
+            "The exit status of a change is 0 if it was published or equal, 1 if the instances refused it, 2 if its"
+                    + " rollout was withdrawn, 3 if the outcome is unknown, and 125 after another failure."
+        })
 final class ConfigCommand implements Runnable {
 
     private static final String NAME = "The name of the configuration, such as shop/orders.";
+    private static final String FORMAT = "properties, yaml, json or raw. The default follows the name of the file.";
+
+    /** Far more than a backend stores, so that the publisher names the real limit. */
+    private static final int MAX_FILE_BYTES = 16 << 20;
 
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -61,11 +75,15 @@ final class ConfigCommand implements Runnable {
             Map<String, List<Status.Instance>> instances =
                     Queues.read(quorate.admin().watchConfigInstances());
             List<Map<String, Object>> rows = new ArrayList<>();
-            Queues.read(quorate.admin().watchConfigs()).forEach((name, content) -> {
-                Status status = new Status(content.revision(), instances.getOrDefault(name, List.of()));
+            Queues.read(quorate.admin().watchConfigs()).forEach((name, overview) -> {
+                Status status =
+                        new Status(overview.revision(), instances.getOrDefault(name, List.of()), overview.canary());
                 Map<String, Object> row = new LinkedHashMap<>();
                 row.put("name", name);
-                row.put("revision", content.revision());
+                row.put("revision", overview.revision());
+                row.put(
+                        "canary",
+                        overview.canary().<Object>map(Canary::revision).orElse("none"));
                 row.put("instances", status.instances().size());
                 row.put("current", status.upToDate().size());
                 row.put("refusing", status.refusing().size());
@@ -82,18 +100,36 @@ final class ConfigCommand implements Runnable {
             @Parameters(arity = "0..1", paramLabel = "KEY", description = "One key.") @Nullable String key)
             throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            Content content = quorate.configPublisher(name).current();
-            if (content.revision() == 0) {
-                throw new IllegalArgumentException("'" + name + "' was never published; see quorate config list");
-            }
+            Content content = published(quorate.configPublisher(name));
             if (key == null) {
                 print(content.revision(), content.entries());
                 return 0;
             }
             Optional<String> value = content.entries().text(key);
-            value.ifPresent(text -> spec.commandLine().getOut().println(text));
+            if (parent.output().isJson()) {
+                print(
+                        content.revision(),
+                        ConfigEntries.ofText(
+                                value.map(text -> Map.of(key, text)).orElse(Map.of())));
+            } else {
+                value.ifPresent(text -> spec.commandLine().getOut().println(text));
+            }
             return value.isPresent() ? 0 : 1;
         }
+    }
+
+    private static Content published(ConfigPublisher publisher) throws InterruptedException {
+        Content content = publisher.current();
+        if (content.revision() == 0 && content.entries().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "'" + publisher.name() + "' was never published; see quorate config list");
+        }
+        return content;
+    }
+
+    /** Reads a revision of the history, or the canary. */
+    static Content read(ConfigPublisher publisher, long revision) throws InterruptedException {
+        return publisher.diff(revision, revision).to();
     }
 
     private void print(long revision, ConfigEntries entries) {
@@ -123,47 +159,89 @@ final class ConfigCommand implements Runnable {
         }
     }
 
-    @Command(
-            description =
-                    "Changes keys in one step, if the running instances accept that. Otherwise the exit status is 1.")
+    @Command(description = "Makes the configuration equal to a file, and so removes the keys that the file lacks.")
+    int apply(
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Parameters(paramLabel = "FILE", description = "Properties become keys, and other formats the document.")
+                    Path file,
+            @Option(names = "--format", paramLabel = "FORMAT", description = FORMAT) @Nullable ConfigFormat given,
+            @Option(names = "--flatten", description = "Turns YAML or JSON into keys, for a watcher of a record.")
+                    boolean flattens,
+            @Mixin PublishOptions options,
+            @Mixin RolloutOptions rollout)
+            throws InterruptedException, IOException {
+        ConfigFormat format = ConfigFormat.of(file, given);
+        ConfigEntries entries = parse(file, flattens ? format::flatten : format::read);
+        if (entries.isEmpty() && !options.isForced()) {
+            throw new IllegalArgumentException(file + " sets nothing; to remove all keys, add --force");
+        }
+        return new ConfigSender(parent, name, options, rollout)
+                .send(ConfigUpdate.replaceAll(entries).requireAnswer(), OptionalLong.empty());
+    }
+
+    private static ConfigEntries parse(Path file, Function<byte[], ConfigEntries> parser) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+            if (bytes.length > MAX_FILE_BYTES) {
+                throw new IOException(file + " is too large for a configuration");
+            }
+            return parser.apply(bytes);
+        } catch (NoSuchFileException e) {
+            throw new IOException(file + " does not exist", e);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(file + " " + e.getMessage(), e);
+        }
+    }
+
+    @Command(description = "Writes the configuration into a file that apply reads back. It may contain secrets.")
+    int export(
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Parameters(paramLabel = "FILE", description = "The file to create or replace.") Path file,
+            @Option(names = "--format", paramLabel = "FORMAT", description = FORMAT) @Nullable ConfigFormat given,
+            @Option(names = "--revision", paramLabel = "REVISION", description = "The default is the current one.")
+                    @Nullable
+                    Long revision)
+            throws InterruptedException, IOException {
+        ConfigFormat format = ConfigFormat.of(file, given);
+        try (Quorate quorate = parent.open()) {
+            ConfigPublisher publisher = quorate.configPublisher(name);
+            Content content = revision == null ? published(publisher) : read(publisher, revision);
+            write(file, format, content.entries());
+            parent.output()
+                    .line(
+                            "exported revision " + content.revision() + " to " + file,
+                            Map.of("revision", content.revision(), "file", file.toString()));
+            return 0;
+        }
+    }
+
+    private static void write(Path file, ConfigFormat format, ConfigEntries entries) throws IOException {
+        byte[] bytes;
+        try {
+            bytes = format.write(entries);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("nothing was written: " + file + " " + e.getMessage(), e);
+        }
+        if (!Files.exists(file)
+                && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        }
+        Files.write(file, bytes);
+    }
+
+    @Command(description = "Sets and removes some keys in one step, and keeps the others.")
     int publish(
             @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY=VALUE", description = "The keys to set.")
                     @Nullable
                     List<String> pairs,
-            @Option(names = "--file", paramLabel = "FILE", description = "A properties file in UTF-8 with keys to set.")
-                    @Nullable
-                    Path file,
-            @Option(
-                            names = "--document",
-                            paramLabel = "FILE",
-                            description = "A file that becomes the whole configuration, such as JSON or YAML.")
-                    @Nullable
-                    Path document,
             @Option(names = "--remove", paramLabel = "KEY", description = "A key to remove.") @Nullable
                     List<String> removed,
-            @Option(names = "--on", paramLabel = "REVISION", description = "Fails unless this revision is current.")
-                    @Nullable
-                    Long revision,
-            @Option(
-                            names = "--because",
-                            paramLabel = "TEXT",
-                            defaultValue = "",
-                            description = "The reason, for the history.")
-                    String reason,
-            @Option(
-                            names = "--for-later-release",
-                            paramLabel = "KEY",
-                            description = "A key that no running instance needs to know.")
-                    @Nullable
-                    List<String> laterKeys,
+            @Mixin PublishOptions options,
             @Mixin RolloutOptions rollout)
-            throws InterruptedException, IOException {
-        ConfigUpdate update =
-                document == null ? ConfigUpdate.create() : ConfigUpdate.document(read(document, PlainText::decode));
-        Map<String, String> set = new HashMap<>(file == null ? Map.of() : read(file, PlainText::parseProperties));
-        set.putAll(values(pairs == null ? List.of() : pairs));
-        update = update.setAll(set).because(reason);
+            throws InterruptedException {
+        Map<String, String> set = values(pairs == null ? List.of() : pairs);
+        ConfigUpdate update = ConfigUpdate.create().setAll(set);
         for (String key : removed == null ? List.<String>of() : removed) {
             if (set.containsKey(key)) {
                 throw new IllegalArgumentException(key + " is both set and removed; choose one");
@@ -172,15 +250,9 @@ final class ConfigCommand implements Runnable {
         }
         if (update.changes().isEmpty()) {
             throw new ParameterException(
-                    spec.commandLine(), "name something to change: KEY=VALUE, --file, --document or --remove");
+                    spec.commandLine(), "name something to change with KEY=VALUE or --remove, or apply a file");
         }
-        if (revision != null) {
-            update = update.on(revision);
-        }
-        for (String key : laterKeys == null ? List.<String>of() : laterKeys) {
-            update = update.forLaterRelease(key);
-        }
-        return send(name, update.requireAnswer(), rollout);
+        return new ConfigSender(parent, name, options, rollout).send(update.requireAnswer(), OptionalLong.empty());
     }
 
     private static Map<String, String> values(List<String> pairs) {
@@ -198,78 +270,43 @@ final class ConfigCommand implements Runnable {
         return values;
     }
 
-    private static <T> T read(Path file, Function<byte[], T> parser) throws IOException {
-        try {
-            return parser.apply(Files.readAllBytes(file));
-        } catch (NoSuchFileException e) {
-            throw new IOException(file + " does not exist", e);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(file + " " + e.getMessage(), e);
-        }
-    }
-
-    private int send(String name, ConfigUpdate change, RolloutOptions rollout) throws InterruptedException {
-        ConfigUpdate update = rollout.applyTo(change.by(System.getProperty("user.name")));
-        try (Quorate quorate = parent.open()) {
-            ConfigPublisher publisher = quorate.configPublisher(name);
-            if (rollout.isDryRun()) {
-                return notPublished(publisher.check(update));
-            }
-            Publication publication = publisher.publish(update);
-            Map<String, Object> row = row(publication);
-            row.put("canary", rollout.isCanary());
-            publication.check().ifPresent(check -> row.put("check", row(check)));
-            publication.check().ifPresent(this::explain);
-            parent.output()
-                    .line(
-                            (rollout.isCanary() ? "published canary " : "published revision ") + publication.revision(),
-                            row);
-            return 0;
-        } catch (ConfigRefusedException e) {
-            return notPublished(e.check());
-        }
-    }
-
-    private int notPublished(ConfigCheck check) {
-        explain(check);
-        parent.output().line("nothing was published", Map.of("check", row(check)));
-        return check.isAccepted() ? 0 : 1;
-    }
-
-    /** Prints the answers to the standard error, so that the standard output is one line for scripts. */
-    private void explain(ConfigCheck check) {
-        List<String> lines = new ArrayList<>();
-        if (check.isAccepted()) {
-            lines.add(check.toString());
-            check.answers().stream()
-                    .filter(answer -> !answer.unknownKeys().isEmpty())
-                    .forEach(answer -> lines.add(
-                            answer.owner() + " ignores " + answer.unknownKeys().keySet()));
-        } else {
-            check.reasons().forEach(reason -> lines.add("refused: " + reason));
-            check.silent().forEach(owner -> lines.add(owner + " did not answer"));
-            lines.add("correct the change, mark a new key with --for-later-release, or skip the check with --force");
-        }
-        lines.forEach(line -> spec.commandLine().getErr().println(Output.escaped(line)));
-    }
-
     @Command(description = "Publishes the canary to all instances, or with --canary to further ones.")
     int promote(
             @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Parameters(paramLabel = "REVISION", description = "The canary, as quorate config status shows it.")
                     long revision,
-            @Mixin RolloutOptions rollout)
+            @Mixin PublishOptions options)
             throws InterruptedException {
-        return send(name, ConfigUpdate.promote(revision).requireAnswer(), rollout);
+        return new ConfigSender(parent, name, options, new RolloutOptions())
+                .send(ConfigUpdate.promote(revision).requireAnswer(), OptionalLong.of(revision));
     }
 
-    @Command(description = "Ends the canary. The exit status is 1 if there is none.")
+    @Command(description = "Ends the canary or the rollout. The exit status is 1 if there is none.")
     int withdraw(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             boolean wasRunning = quorate.configPublisher(name).withdrawCanary();
             parent.output()
                     .line(wasRunning ? "withdrew the canary" : "no canary is running", Map.of("withdrawn", wasRunning));
             return wasRunning ? 0 : 1;
+        } catch (OutcomeUnknownException e) {
+            return ConfigSender.unknown(parent, String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Command(description = "Deletes the configuration with its history. The exit status is 1 if there is none.")
+    int delete(
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Option(names = "--force", description = "Deletes it even if instances are running.") boolean isForced)
+            throws InterruptedException {
+        try (Quorate quorate = parent.open()) {
+            boolean existed = quorate.configPublisher(name).delete(isForced);
+            parent.output()
+                    .line(
+                            existed ? "deleted " + name : "there is no configuration " + name,
+                            Map.of("deleted", existed));
+            return existed ? 0 : 1;
+        } catch (OutcomeUnknownException e) {
+            return ConfigSender.unknown(parent, String.valueOf(e.getMessage()));
         }
     }
 
@@ -278,12 +315,14 @@ final class ConfigCommand implements Runnable {
             @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Parameters(paramLabel = "REVISION", description = "A revision that quorate config history shows.")
                     long revision,
+            @Mixin PublishOptions options,
             @Mixin RolloutOptions rollout)
             throws InterruptedException {
-        return send(name, ConfigUpdate.rollbackTo(revision), rollout);
+        return new ConfigSender(parent, name, options, rollout)
+                .send(ConfigUpdate.rollbackTo(revision), OptionalLong.of(revision));
     }
 
-    @Command(description = "Shows the latest publications, the newest first.")
+    @Command(description = "Shows the latest revisions, the newest first.")
     int history(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             parent.output()
@@ -294,23 +333,12 @@ final class ConfigCommand implements Runnable {
         }
     }
 
-    private static Map<String, Object> row(ConfigCheck check) {
+    private static Map<String, Object> row(Revision revision) {
         Map<String, Object> row = new LinkedHashMap<>();
-        row.put("accepted", check.isAccepted());
-        row.put("reasons", check.reasons());
-        row.put(
-                "answered",
-                check.answers().stream().map(ConfigCheck.Answer::owner).toList());
-        row.put("silent", check.silent());
-        return row;
-    }
-
-    private static Map<String, Object> row(Publication publication) {
-        Map<String, Object> row = new LinkedHashMap<>();
-        row.put("revision", publication.revision());
-        row.put("published", publication.publishedAt());
-        row.put("author", publication.author());
-        row.put("reason", publication.comment());
+        row.put("revision", revision.revision());
+        row.put("published", revision.publishedAt());
+        row.put("author", revision.author());
+        row.put("reason", revision.comment());
         return row;
     }
 
@@ -329,61 +357,68 @@ final class ConfigCommand implements Runnable {
             ConfigPublisher publisher = quorate.configPublisher(name);
             ConfigPublisher.Difference difference =
                     publisher.diff(from, to == null ? publisher.current().revision() : to);
-            List<Map<String, Object>> rows =
-                    difference.from().entries().differenceTo(difference.to().entries()).stream()
-                            .map(key -> {
-                                Map<String, Object> row = new LinkedHashMap<>();
-                                row.put("key", key);
-                                row.put(
-                                        "from",
-                                        difference.from().entries().text(key).orElse(""));
-                                row.put(
-                                        "to",
-                                        difference.to().entries().text(key).orElse(""));
-                                return row;
-                            })
-                            .toList();
+            List<Map<String, Object>> rows = new ConfigChanges(difference).rows();
             parent.output().rows(rows);
             return rows.isEmpty() ? 0 : 1;
         }
     }
 
     @Command(
-            description =
-                    "Shows which instance runs which revision, and why one refuses the newest. The exit status is 1 if one does not run it.")
+            description = "Shows which instance runs which revision. The exit status is 1 if an instance does not run"
+                    + " the one that is meant for it, has a problem, or needs a restart.")
     int status(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            Status status = quorate.configPublisher(name).status();
+            ConfigPublisher publisher = quorate.configPublisher(name);
+            Status status = publisher.status();
+            if (status.revision() == 0 && status.instances().isEmpty()) {
+                // A mistyped name must not pass a pipeline's check.
+                published(publisher);
+            }
             parent.output()
-                    .rows(status.instances().stream().map(ConfigCommand::row).toList());
+                    .rows(status.instances().stream()
+                            .map(instance -> row(status, instance))
+                            .toList());
             status.canary()
-                    .ifPresent(canary -> spec.commandLine()
-                            .getErr()
-                            .println(Output.escaped("canary " + canary.revision() + " by " + canary.author()
-                                    + " is for " + canary.instances())));
-            boolean areCurrent = status.upToDate().size() + status.onCanary().size()
-                    == status.instances().size();
-            return areCurrent && status.refusing().isEmpty() ? 0 : 1;
+                    .ifPresent(canary -> parent.messages()
+                            .println(Output.escaped((canary.isRollout() ? "the rollout of revision " : "canary ")
+                                    + canary.revision() + " by " + canary.author() + " is for " + canary.instances())));
+            boolean areWell = status.instances().stream()
+                    .allMatch(each ->
+                            each.runs(expected(status, each)) && each.refusal().isEmpty());
+            return areWell ? 0 : 1;
         }
     }
 
-    private static Map<String, Object> row(Status.Instance instance) {
+    /** Returns the revision that is meant for an instance. */
+    private static long expected(Status status, Status.Instance instance) {
+        return status.canary()
+                .filter(canary -> canary.instances().contains(instance.session()))
+                .map(Canary::revision)
+                .orElse(status.revision());
+    }
+
+    private Map<String, Object> row(Status status, Status.Instance instance) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("instance", instance.owner());
+        row.put("session", instance.session().toString());
         row.put("revision", instance.revision() < 0 ? "none" : instance.revision());
+        row.put("expected", expected(status, instance));
         row.put(
                 "from",
                 instance.origin()
                         .map(origin -> origin.name().toLowerCase(Locale.ROOT).replace('_', '-'))
                         .orElse(""));
-        row.put("ignores", String.join(",", instance.ignoredKeys()));
-        row.put(
-                "refuses",
-                instance.refusal()
-                        .map(Status.Refusal::revision)
-                        .map(String::valueOf)
-                        .orElse(""));
-        row.put("reason", instance.refusal().map(Status.Refusal::reason).orElse(""));
+        row.put("ignores", keys(instance.ignoredKeys()));
+        row.put("restart", keys(instance.restartKeys()));
+        StringJoiner problems = new StringJoiner("; ");
+        instance.refusal()
+                .ifPresent(refusal -> problems.add("refuses " + refusal.revision() + ": " + refusal.reason()));
+        instance.problem().ifPresent(problems::add);
+        row.put("problem", problems.toString());
         return row;
+    }
+
+    private Object keys(List<String> keys) {
+        return parent.output().isJson() ? keys : String.join(",", keys);
     }
 }

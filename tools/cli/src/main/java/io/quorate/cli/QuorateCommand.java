@@ -204,6 +204,7 @@ public final class QuorateCommand implements Runnable {
         line.setExpandAtFiles(false);
         line.registerConverter(Duration.class, Times::parse);
         line.registerConverter(Mode.class, QuorateCommand::mode);
+        line.registerConverter(ConfigFormat.class, ConfigFormat::parse);
         line.setParameterExceptionHandler((e, args) -> {
             CommandLine wrong = e.getCommandLine();
             wrong.getErr().println("quorate: " + Output.escaped(String.valueOf(e.getMessage())));

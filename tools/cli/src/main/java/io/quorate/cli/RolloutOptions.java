@@ -1,57 +1,46 @@
 package io.quorate.cli;
 
-import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Rollout;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say how an update of a configuration reaches the instances. */
+/** The options that publish a revision of a configuration in steps. */
 final class RolloutOptions {
 
-    private static final Pattern SHARE = Pattern.compile("(\\d{1,9})%");
-
-    @Option(names = "--dry-run", description = "Lets the running instances check the change, and publishes nothing.")
-    private boolean isDryRun;
-
-    @Option(names = "--force", description = "Publishes without asking the instances, and ends a running canary.")
-    private boolean isForced;
+    @Option(
+            names = "--rollout",
+            paramLabel = "STEPS",
+            description = "Publishes in steps such as 1,25%%, and withdraws the change if an instance is unhealthy.")
+    private @Nullable String steps;
 
     @Option(
-            names = "--check-timeout",
+            names = "--bake",
             paramLabel = "TIME",
-            defaultValue = "5s",
-            description = "How long the instances may take to answer. The default is 5s.")
-    private Duration timeout = Duration.ZERO;
+            description = "How long the instances of each step must stay healthy. The default is 1m.")
+    private @Nullable Duration bake;
 
     @Option(
-            names = "--canary",
-            paramLabel = "INSTANCE",
-            description = "Publishes only to this instance, or to a share such as 10%%. Repeat it for more names.")
-    private List<String> canary = new ArrayList<>();
+            names = "--apply-timeout",
+            paramLabel = "TIME",
+            description = "How long the instances of a step may take to run the change. The default is 30s.")
+    private @Nullable Duration applyTimeout;
 
-    boolean isDryRun() {
-        return isDryRun;
-    }
-
-    boolean isCanary() {
-        return !canary.isEmpty();
-    }
-
-    /** Returns an update with these options. */
-    ConfigUpdate applyTo(ConfigUpdate update) {
-        if (isDryRun && isForced) {
-            throw new IllegalArgumentException("--dry-run only checks, and --force skips the check; choose one");
+    /** Returns the plan; empty if all instances get the revision at once. */
+    Optional<Rollout> plan(PublishOptions others) {
+        if (steps == null) {
+            if (bake != null || applyTimeout != null) {
+                throw new IllegalArgumentException("--bake and --apply-timeout need steps, such as --rollout 1,25%");
+            }
+            return Optional.empty();
         }
-        ConfigUpdate checked = isForced ? update.force() : update.checkWithin(timeout);
-        if (canary.isEmpty()) {
-            return checked;
+        if (others.isForced() || others.isCanary()) {
+            throw new IllegalArgumentException(
+                    "--rollout checks each step and chooses its own instances; omit --force and --canary");
         }
-        Matcher share = SHARE.matcher(String.join(" ", canary));
-        return share.matches()
-                ? checked.asCanaryForPercent(Integer.parseInt(share.group(1)))
-                : checked.asCanaryFor(canary);
+        Rollout plan = Rollout.inSteps(steps);
+        plan = bake == null ? plan : plan.bake(bake);
+        return Optional.of(applyTimeout == null ? plan : plan.applyWithin(applyTimeout));
     }
 }

@@ -57,6 +57,8 @@ final class NewInstance {
         assertThat(client.configPublisher("limits").status().onCanary())
                 .extracting(ConfigPublisher.Status.Instance::owner)
                 .containsExactly("old");
+        assertThat(client.configPublisher("pool").status().canary().map(ConfigPublisher.Canary::isRollout))
+                .contains(true);
         assertThat(TaskQueue.builder("mails").build(client).view().taken())
                 .extracting(task ->
                         task.consumer().orElse("") + " " + task.payload().utf8())
@@ -150,18 +152,22 @@ final class NewInstance {
 
     private void continueConfigurations() throws InterruptedException {
         ConfigPublisher prices = client.configPublisher("shop/prices");
-        List<ConfigPublisher.Publication> history = prices.history();
-        assertThat(history)
-                .extracting(each -> each.author() + ":" + each.comment())
-                .containsExactly("bob:", "ann:spring");
+        assertThat(prices.history())
+                .extracting(each -> each.revision() + ":" + each.author() + ":" + each.comment())
+                .containsExactly("2:bob:", "1:ann:spring");
         ConfigPublisher.Content current = prices.current();
-        assertThat(current.entries().size()).isEqualTo(OldInstance.ITEMS + 1);
-        assertThat(current.revision()).isEqualTo(history.get(0).revision());
+        assertThat(current.entries().keys()).containsExactly("discount", "hosts[https://example.org]");
 
-        long rollback = prices.rollbackTo(history.get(1).revision(), "cy").revision();
-        assertThat(rollback).isGreaterThan(current.revision());
+        assertThat(prices.rollbackTo(1, "cy").revision()).isEqualTo(3);
         assertThat(prices.current().entries()).isEqualTo(ConfigEntries.ofText(Map.of("discount", "5")));
-        assertThat(prices.diff(current.revision(), rollback).from()).isEqualTo(current);
+        assertThat(prices.diff(2, 3).from()).isEqualTo(current);
+        assertThat(prices.history()).as("the length of the history").hasSize(2);
+
+        // The rollout has ended with its session, and its number is not used again.
+        ConfigPublisher pool = client.configPublisher("pool");
+        assertThat(pool.current().entries().text("size")).contains("1");
+        assertThat(pool.publish(ConfigUpdate.create().set("size", "3")).revision())
+                .isEqualTo(3);
 
         ConfigPublisher limits = client.configPublisher("limits");
         assertThat(limits.current().entries().text("cart")).contains("10");

@@ -9,6 +9,7 @@ import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
+import io.quorate.config.Rollout;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
@@ -52,9 +53,6 @@ final class OldInstance implements AutoCloseable {
 
     static final String LARGE_TASK = "large".repeat(300);
 
-    /** More keys than one commit takes, so that the publish is staged and archived. */
-    static final int ITEMS = 130;
-
     final Quorate client;
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
@@ -74,6 +72,7 @@ final class OldInstance implements AutoCloseable {
     void fill(Path files) throws Exception {
         publish(files);
         beginCheck();
+        beginRollout();
         storeValues();
         putTasks();
         runJobs();
@@ -85,11 +84,11 @@ final class OldInstance implements AutoCloseable {
     private void publish(Path files) throws InterruptedException {
         ConfigPublisher prices = client.configPublisher("shop/prices");
         prices.publish(ConfigUpdate.create().set("discount", "5").by("ann").because("spring"));
-        ConfigUpdate large = ConfigUpdate.create().set("discount", "7").by("bob");
-        for (int i = 0; i < ITEMS; i++) {
-            large = large.set("i" + i, "1");
-        }
-        prices.publish(large);
+        prices.publish(ConfigUpdate.create()
+                .set("discount", "7")
+                .set("hosts[https://example.org]", "1")
+                .by("bob")
+                .keepHistory(2));
 
         ConfigPublisher limits = client.configPublisher("limits");
         limits.publish(ConfigUpdate.create().set("cart", "10"));
@@ -113,6 +112,22 @@ final class OldInstance implements AutoCloseable {
         until(() -> flags.status().upToDate().size() == 2);
         flags.checkAsync(ConfigUpdate.create().set("chat", "on").checkWithin(Duration.ofHours(1)));
         until(() -> StoredEntries.forms(client).stream().anyMatch(form -> form.contains("too many flags")));
+    }
+
+    /** The rollout lasts as long as the session. */
+    private void beginRollout() throws InterruptedException {
+        ConfigPublisher pool = client.configPublisher("pool");
+        pool.publish(ConfigUpdate.create().set("size", "1"));
+        ConfigWatcher.builder("pool", ConfigCodec.raw()).healthCheck(List::of).start(client);
+        until(() -> pool.status().upToDate().size() == 1);
+        CountDownLatch baking = new CountDownLatch(1);
+        Rollout plan = Rollout.inSteps("1").bake(Duration.ofHours(1)).onProgress(line -> {
+            if (line.startsWith("running on")) {
+                baking.countDown();
+            }
+        });
+        pool.rollOutAsync(ConfigUpdate.create().set("size", "2"), plan);
+        until(() -> baking.getCount() == 0);
     }
 
     private void storeValues() throws InterruptedException {

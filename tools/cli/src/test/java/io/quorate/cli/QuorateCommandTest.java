@@ -7,8 +7,6 @@ import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
 import io.quorate.breaker.CircuitBreaker;
-import io.quorate.config.ConfigEntries;
-import io.quorate.config.ConfigWatcher;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
@@ -25,7 +23,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -198,35 +195,6 @@ final class QuorateCommandTest {
     }
 
     @Test
-    void publishRefusesAKeyWithTwoMeanings() throws Exception {
-        Path twice = Files.writeString(directory.resolve("twice"), "limit=1\nlimit=2\n");
-        for (List<String> rest : List.of(
-                List.of("--file", twice.toString()),
-                List.of("limit=1", "limit=2"),
-                List.of("limit=1", "--remove=limit"))) {
-            assertThat(runHere("config", "publish", "shop", rest.get(0), rest.get(1)))
-                    .isEqualTo(QuorateCommand.FAILED);
-            assertThat(err).contains("limit is ");
-        }
-        assertThat(client.configPublisher("shop").current().revision()).isZero();
-    }
-
-    @Test
-    void publishReadsFilesWithAByteOrderMark() throws Exception {
-        Path file = Files.writeString(directory.resolve("marked"), "\uFEFFcity=Köln \r\n", StandardCharsets.UTF_16LE);
-
-        assertThat(runHere("config", "publish", "keys", "--file", file.toString()))
-                .isZero();
-        assertThat(runHere("config", "publish", "whole", "--document", file.toString()))
-                .isZero();
-
-        assertThat(client.configPublisher("keys").current().entries().text("city"))
-                .contains("Köln");
-        assertThat(client.configPublisher("whole").current().entries().text(ConfigEntries.DOCUMENT))
-                .contains("city=Köln \r\n");
-    }
-
-    @Test
     void wrongUseIsExplained() {
         assertThat(run("who")).isEqualTo(QuorateCommand.FAILED);
         assertThat(err).contains("QUORATE_URI");
@@ -296,98 +264,6 @@ final class QuorateCommandTest {
         assertThat(runHere("tree")).isEqualTo(QuorateCommand.FAILED);
 
         assertThat(err.strip()).isEqualTo("quorate: this client is closed; open another");
-    }
-
-    @Test
-    void configurationIsPublishedComparedAndRolledBack() throws Exception {
-        Path file = Files.writeString(directory.resolve("shop.properties"), "limit=5\ncolour=red\n");
-
-        assertThat(runHere("config", "publish", "shop", "--file", file.toString(), "limit=6"))
-                .isZero();
-        long first = client.configPublisher("shop").current().revision();
-        assertThat(runHere("config", "publish", "shop", "limit=7", "--remove", "colour", "--because", "sale"))
-                .isZero();
-        assertThat(runHere("config", "get", "shop")).isZero();
-        assertThat(out).endsWith("limit=7" + System.lineSeparator());
-        assertThat(runHere("config", "diff", "shop", String.valueOf(first))).isEqualTo(1);
-        assertThat(out).contains("colour  red", "limit   6     7");
-        assertThat(runHere("config", "publish", "shop", "limit=8", "--on", String.valueOf(first)))
-                .isEqualTo(QuorateCommand.FAILED);
-        assertThat(runHere("config", "rollback", "shop", String.valueOf(first))).isZero();
-        assertThat(runHere("config", "get", "shop", "colour")).isZero();
-        assertThat(out.strip()).isEqualTo("red");
-        assertThat(runHere("config", "history", "shop", "--json")).isZero();
-        assertThat(JsonMapper.shared().readTree(out)).hasSize(3);
-        assertThat(runHere("config", "get", "shop", "size")).isEqualTo(1);
-        assertThat(runHere("config", "publish", "shop")).isEqualTo(QuorateCommand.FAILED);
-        assertThat(runHere("config", "get", "ship")).isEqualTo(QuorateCommand.FAILED);
-        assertThat(err).contains("never published");
-    }
-
-    record Shop(int limit) {}
-
-    @Test
-    void instanceThatRefusesTheConfigurationIsShown() throws Exception {
-        client.configPublisher("shop")
-                .publish(io.quorate.config.ConfigUpdate.create().set("limit", "many"));
-        client.watchConfig("shop", Shop.class);
-        await().atMost(WAIT_LIMIT)
-                .until(() -> !client.configPublisher("shop").status().refusing().isEmpty());
-
-        assertThat(runHere("config", "status", "shop")).isEqualTo(1);
-
-        assertThat(out).contains("none", "limit");
-    }
-
-    @Test
-    void runningInstancesCheckAChange() throws Exception {
-        assertThat(runHere("config", "publish", "shop", "limit=1")).isZero();
-        assertThat(err).contains("no instance is running");
-        client.watchConfig("shop", Shop.class).await(WAIT_LIMIT);
-
-        assertThat(runHere("config", "publish", "shop", "limti=2", "--check-timeout=2m"))
-                .isEqualTo(1);
-        assertThat(err)
-                .contains(client.context().sessionOptions().ownerName() + ": limti: unknown key; there are limit");
-        assertThat(runHere("config", "publish", "shop", "limit=2", "--dry-run", "--json"))
-                .isZero();
-        assertThat(out).containsIgnoringWhitespaces("\"accepted\": true");
-        assertThat(client.configPublisher("shop").history()).hasSize(1);
-        assertThat(runHere("config", "publish", "shop", "tax=2", "--for-later-release", "tax"))
-                .isZero();
-        assertThat(err).contains("ignores [tax]");
-        assertThat(runHere("config", "publish", "shop", "limit=many", "--force"))
-                .isZero();
-    }
-
-    @Test
-    void canaryIsWithdrawnOrPromoted() throws Exception {
-        assertThat(runHere("config", "publish", "shop", "limit=1")).isZero();
-        ConfigWatcher<Shop> watcher = client.watchConfig("shop", Shop.class);
-        watcher.await(WAIT_LIMIT);
-
-        assertThat(runHere("config", "publish", "shop", "limit=2", "--canary", "10%"))
-                .isZero();
-        await().atMost(WAIT_LIMIT).until(() -> runHere("config", "status", "shop") == 0 && out.contains("canary"));
-        assertThat(runHere("config", "withdraw", "shop")).isZero();
-        assertThat(runHere("config", "withdraw", "shop")).isEqualTo(1);
-        assertThat(runHere(
-                        "config",
-                        "publish",
-                        "shop",
-                        "limit=3",
-                        "--canary",
-                        client.context().sessionOptions().ownerName()))
-                .isZero();
-        assertThat(runHere(
-                        "config",
-                        "promote",
-                        "shop",
-                        out.replace("published canary", "").strip()))
-                .isZero();
-
-        assertThat(client.configPublisher("shop").current().entries().text("limit"))
-                .contains("3");
     }
 
     @Test
@@ -466,8 +342,6 @@ final class QuorateCommandTest {
         await().atMost(WAIT_LIMIT).until(() -> runHere("groups") == 0 && out.contains("workers  1"));
         assertThat(runHere("groups", "workers", "--json")).isZero();
         assertThat(JsonMapper.shared().readTree(out)).hasSize(1);
-        assertThat(runHere("config", "list")).isZero();
-        assertThat(out.strip()).isEqualTo("none");
     }
 
     @Test

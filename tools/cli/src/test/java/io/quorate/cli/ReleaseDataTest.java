@@ -127,19 +127,38 @@ final class ReleaseDataTest {
     @MethodSource("releases")
     void watchersStartOnLastGoodFiles(Path release) throws Exception {
         ReleaseFiles.unpack(release.resolve("files.zip"), directory);
-        try (Quorate client = Quorate.builder().openLazily("postgresql://app@127.0.0.1:1/down")) {
-            ConfigWatcher<ConfigEntries> limits = ConfigWatcher.builder("limits", ConfigCodec.raw())
-                    .lastGoodFile(directory.resolve("config.last-good"))
-                    .fallbackDelay(Duration.ZERO)
-                    .start(client);
-            ServiceBalancer cart = ServiceBalancer.builder("cart")
-                    .lastGoodFile(directory.resolve("service.last-good"))
-                    .fallbackDelay(Duration.ZERO)
-                    .start(client);
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1).start();
+                Quorate other = Quorate.builder().openLazily("postgresql://app@127.0.0.1:1/down")) {
+            ensemble.stop(1);
+            try (Quorate client = Quorate.builder().openLazily(ensemble.backend())) {
+                ServiceBalancer cart = ServiceBalancer.builder("cart")
+                        .lastGoodFile(directory.resolve("service.last-good"))
+                        .fallbackDelay(Duration.ZERO)
+                        .start(client);
 
-            assertThat(limits.await(LIMIT).value().text("cart")).contains("10");
-            NewInstance.checkService(cart.await(LIMIT));
+                assertThat(watchLimits(client).await(LIMIT).value().text("cart"))
+                        .contains("10");
+                NewInstance.checkService(cart.await(LIMIT));
+            }
+
+            ConfigWatcher<ConfigEntries> elsewhere = watchLimits(other);
+            OldInstance.until(() -> elsewhere.rejection().isPresent());
+            assertThat(elsewhere.latest()).isEmpty();
         }
+    }
+
+    private ConfigWatcher<ConfigEntries> watchLimits(Quorate client) {
+        return ConfigWatcher.builder("limits", ConfigCodec.raw())
+                .lastGoodFile(directory.resolve("config.last-good"))
+                .fallbackDelay(Duration.ZERO)
+                .start(client);
+    }
+
+    /** If an address changed its form, an upgraded instance would refuse its own last good file. */
+    @ParameterizedTest
+    @MethodSource("releases")
+    void backendsKeepTheirAddresses(Path release) throws IOException {
+        assertThat(ReleaseFiles.addresses(directory)).isEqualTo(Files.readAllLines(release.resolve("addresses.txt")));
     }
 
     /** An instance of an earlier release that runs beside this one needs them. Further keys and fields are allowed. */

@@ -4,13 +4,18 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.backup.BackupOptions;
+import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
+import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -28,6 +33,21 @@ final class ReleaseFiles {
     static MemberOptions.Builder member(Path directory) {
         MemberSecurity key = new MemberSecurity.SharedKey(Bytes.utf8("the key of a cluster that only tests use"));
         return MemberOptions.builder("shop", 1, Map.of(1, "127.0.0.1:0"), directory, key);
+    }
+
+    /** Returns how a last good file names each kind of backend. */
+    static List<String> addresses(Path directory) {
+        List<String> addresses = new ArrayList<>();
+        for (String uri : List.of("postgresql://app@db.example/shop", "zookeeper://zk.example:2181/shop")) {
+            try (Backend backend = Backends.create(uri)) {
+                addresses.add(backend.address());
+            }
+        }
+        try (EnsembleMember member = EnsembleMember.of(member(directory).build());
+                Backend backend = member.backend()) {
+            addresses.add(backend.address());
+        }
+        return addresses;
     }
 
     static BackupOptions.Builder backupOptions() {

@@ -48,6 +48,7 @@ final class ReleaseWriter {
                 .as("the data of a release never changes; delete it only if it is not published")
                 .doesNotExist();
         Files.createDirectories(release);
+        Files.write(release.resolve("addresses.txt"), ReleaseFiles.addresses(newDirectory()));
         writeClientFiles(release);
         writeMember(release);
         writeZooKeeper(release);

@@ -70,7 +70,7 @@ final class RestoreTest {
             client.atomicLong("sold").addAndGet(1_000);
             shop.work(client);
         }
-        assertThat(run(0, "restore", "--check", file())).contains("/config-history", "/tasks");
+        assertThat(run(0, "restore", "--check", file())).contains("/config-revisions", "/tasks");
 
         for (Kind kind : List.of(first, second)) {
             String target = BACKENDS.create(kind);

@@ -36,24 +36,19 @@ final class Shop {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
-    /** More keys than one commit takes, so that the publish is staged and archived. */
-    private static final int LARGE = 200;
-
     final List<Instant> dueTimes = new CopyOnWriteArrayList<>();
 
     private final AtomicLong highestToken = new AtomicLong();
     private long highestId;
-    private List<ConfigPublisher.Publication> history = List.of();
+    private List<ConfigPublisher.Revision> history = List.of();
 
     /** Writes the lasting data. */
     void fill(Quorate client) throws Exception {
         ConfigPublisher prices = client.configPublisher("prices");
         prices.publish(ConfigUpdate.create().set("discount", "5").by("ann").because("spring"));
-        ConfigUpdate large = ConfigUpdate.create().set("discount", "7");
-        for (int i = 0; i < LARGE; i++) {
-            large = large.set("item" + i, "1");
-        }
-        prices.publish(large);
+        prices.publish(ConfigUpdate.create().set("discount", "6"));
+        // The first revision is gone, so a restore that counted from 1 again would show.
+        prices.publish(ConfigUpdate.create().set("item", "1").by("bob").keepHistory(2));
         history = prices.history();
 
         client.atomicLong("sold").addAndGet(42);
@@ -118,17 +113,15 @@ final class Shop {
     /** Checks the data of {@link #fill}, and changes it. */
     void check(Quorate client) throws Exception {
         ConfigPublisher prices = client.configPublisher("prices");
-        assertThat(prices.history()).isEqualTo(history);
-        assertThat(prices.current().revision()).isEqualTo(history.get(0).revision());
-        assertThat(prices.diff(history.get(1).revision(), history.get(0).revision())
-                        .to()
-                        .entries()
-                        .keys())
-                .hasSize(LARGE + 1);
-        long rollback = prices.rollbackTo(history.get(1).revision(), "bob").revision();
-        assertThat(prices.current().revision())
-                .isEqualTo(rollback)
-                .isGreaterThan(history.get(0).revision());
+        assertThat(prices.history())
+                .as("numbers, authors and times")
+                .isEqualTo(history)
+                .extracting(ConfigPublisher.Revision::revision)
+                .containsExactly(3L, 2L);
+        assertThat(prices.current().revision()).isEqualTo(3);
+        assertThat(prices.diff(2, 3).added()).containsExactly("item");
+        assertThat(prices.rollbackTo(2, "cy").revision()).isEqualTo(4);
+        assertThat(prices.history()).hasSize(2);
         assertThat(prices.current().entries().keys()).containsExactly("discount");
 
         assertThat(client.atomicLong("sold").addAndGet(1)).isEqualTo(43);

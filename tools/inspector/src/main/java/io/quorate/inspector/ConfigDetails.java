@@ -2,88 +2,68 @@ package io.quorate.inspector;
 
 import io.quorate.Quorate;
 import io.quorate.config.ConfigPublisher;
-import io.quorate.config.ConfigPublisher.Canary;
-import io.quorate.config.ConfigPublisher.Publication;
-import io.quorate.config.ConfigPublisher.Status;
+import io.quorate.config.ConfigPublisher.Revision;
 import io.quorate.config.InvalidConfigException;
+import io.quorate.recipe.Failures;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Caches the history and the canary of the configurations that pages show. No watch reports them, so they are read
- * again when the revision or an instance changes. Thread-safe.
- */
+/** Caches the history and the keys of the configurations that pages show, because no watch has them. Thread-safe. */
 final class ConfigDetails {
 
     private static final int MAX_CONFIGS = 16;
-    private static final Duration UNTIL_CHANGED = Duration.ofDays(1);
 
-    /** If the instances of a canary are gone, none of them reports its end. */
-    private static final Duration WHILE_CANARY_RUNS = Duration.ofSeconds(5);
+    /** A plain tree changes without a new number, and the numbers begin again after a deletion. */
+    private static final Duration LIFETIME = Duration.ofMinutes(1);
 
-    private record Queries(
-            Status status,
-            CachedQuery<List<Publication>> history,
-            CachedQuery<Optional<Canary>> firstCanary,
-            CachedQuery<Optional<Canary>> latestCanary) {}
+    /** The history and the published keys of one configuration. */
+    record Stored(List<Revision> history, List<String> keys) {}
+
+    private record Query(long revision, CachedQuery<Stored> stored) {}
 
     private final Quorate quorate;
 
     /** The least recently used comes first. Guarded by this. */
-    private final Map<String, Queries> byName = new LinkedHashMap<>();
+    private final Map<String, Query> byName = new LinkedHashMap<>();
 
     ConfigDetails(Quorate quorate) {
         this.quorate = quorate;
     }
 
-    List<Publication> history(String name, Status status) throws InterruptedException {
-        CachedQuery<List<Publication>> history = queries(name, status).history();
-        history.await();
-        return history.known().orElse(List.of());
+    /** Returns the details, which it reads again if the published revision has changed. */
+    Stored of(String name, long revision) throws InterruptedException {
+        CachedQuery<Stored> stored = query(name, revision);
+        stored.await();
+        return stored.known().orElseThrow();
     }
 
-    Optional<Canary> canary(String name, Status status) throws InterruptedException {
-        Queries queries = queries(name, status);
-        queries.firstCanary().await();
-        Optional<Canary> first = queries.firstCanary().known().orElse(Optional.empty());
-        return first.isEmpty() ? first : queries.latestCanary().known().orElse(first);
-    }
-
-    /** Lets the next question read the backend. */
-    synchronized void forget(String name) {
-        byName.remove(name);
-    }
-
-    private synchronized Queries queries(String name, Status status) {
-        Queries queries = byName.remove(name);
-        if (queries == null || !queries.status().equals(status)) {
+    private synchronized CachedQuery<Stored> query(String name, long revision) {
+        Query query = byName.remove(name);
+        if (query == null || query.revision() != revision) {
             ConfigPublisher publisher = quorate.configPublisher(name);
-            queries = new Queries(
-                    status,
-                    queries != null && queries.status().revision() == status.revision()
-                            ? queries.history()
-                            : new CachedQuery<>(publisher::historyAsync, UNTIL_CHANGED),
-                    new CachedQuery<>(() -> readCanary(publisher), UNTIL_CHANGED),
-                    new CachedQuery<>(() -> readCanary(publisher), WHILE_CANARY_RUNS));
+            query = new Query(revision, new CachedQuery<>(() -> read(publisher), LIFETIME));
         }
-        byName.put(name, queries);
+        byName.put(name, query);
         if (byName.size() > MAX_CONFIGS) {
             byName.remove(byName.keySet().iterator().next());
         }
-        return queries;
+        return query.stored();
     }
 
-    /** A damaged configuration has no canary, and the page still shows its instances. */
-    private static CompletableFuture<Optional<Canary>> readCanary(ConfigPublisher publisher) {
-        return publisher
-                .statusAsync()
-                .thenApply(Status::canary)
-                .exceptionallyCompose(failure -> failure.getCause() instanceof InvalidConfigException
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : CompletableFuture.failedFuture(failure));
+    private static CompletableFuture<Stored> read(ConfigPublisher publisher) {
+        CompletableFuture<List<String>> keys = publisher
+                .currentAsync()
+                .thenApply(content -> List.copyOf(content.entries().keys()));
+        return emptyIfDamaged(publisher.historyAsync()).thenCombine(emptyIfDamaged(keys), Stored::new);
+    }
+
+    /** The page still shows the instances of a damaged configuration. */
+    private static <T> CompletableFuture<List<T>> emptyIfDamaged(CompletableFuture<List<T>> read) {
+        return read.exceptionallyCompose(failure -> Failures.cause(failure) instanceof InvalidConfigException
+                ? CompletableFuture.completedFuture(List.of())
+                : CompletableFuture.failedFuture(failure));
     }
 }

@@ -3,38 +3,44 @@ package io.quorate.inspector;
 import static io.quorate.inspector.Actions.number;
 import static io.quorate.inspector.Actions.required;
 
+import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.config.ConfigCheck;
 import io.quorate.config.ConfigPublisher;
-import io.quorate.config.ConfigPublisher.Canary;
 import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Rollout;
+import io.quorate.internal.Durations;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Checks and publishes an operator's change of a configuration.
  *
  * <p>An order has an {@code action}, a {@code name}, and the published revision as its {@code base}. A rollback and a
  * promotion name a {@code revision}. An edit has the fields {@code set:KEY}, {@code remove:KEY} and {@code later:KEY}.
- * Fields {@code instance:NAME} or a {@code percent} make it a canary.
+ * Fields {@code instance:SESSION} or a {@code percent} make it a canary, and {@code steps} and {@code bake} a rollout.
  */
 final class ConfigEditor {
 
-    /** The most reasons of a check, and the most ignored keys of an instance, that the page shows. */
+    /** The most reasons of a check, and the most keys in a list about an instance, that the page shows. */
     static final int MAX_LISTED = 20;
 
     private final Quorate quorate;
+    private final Rollouts rollouts;
     private final InspectorOptions options;
     private final Bulkhead checks = new Bulkhead();
     private final Bulkhead publishes = new Bulkhead();
 
-    ConfigEditor(Quorate quorate, InspectorOptions options) {
+    ConfigEditor(Quorate quorate, Rollouts rollouts, InspectorOptions options) {
         this.quorate = quorate;
+        this.rollouts = rollouts;
         this.options = options;
     }
 
@@ -46,19 +52,19 @@ final class ConfigEditor {
     /** Returns the answers of the instances, which contain no values. */
     Map<String, Object> check(Map<String, String> order) throws InterruptedException {
         return checks.run(() -> {
+            // Fails for mistyped steps.
+            plan(order);
             ConfigCheck check = publisher(order).check(update(order));
-            Optional<String> conflict = conflictWithCanary(order);
+            boolean hidesRestart = setsHiddenValue(order, check);
             return Map.of(
-                    "reasons",
-                            Stream.concat(conflict.stream(), check.reasons().stream())
-                                    .limit(MAX_LISTED)
-                                    .toList(),
+                    "reasons", listed(check.reasons()),
+                    "hidesRestart", hidesRestart,
                     "answers",
                             check.answers().stream()
                                     .sorted(Comparator.comparing(
                                             answer -> answer.refusal().isEmpty()))
                                     .limit(Section.MOST)
-                                    .map(ConfigEditor::answer)
+                                    .map(answer -> answer(answer, hidesRestart))
                                     .toList(),
                     "silent", check.silent().stream().limit(Section.MOST).toList(),
                     "answered", check.answers().size(),
@@ -66,27 +72,30 @@ final class ConfigEditor {
         });
     }
 
-    /** Publishes an edit, a rollback or a promotion, and returns a description without values. */
+    /** Publishes an edit, a rollback or a promotion, or begins its rollout. Returns a description without values. */
     String publish(Map<String, String> order) throws InterruptedException {
         return publishes.run(() -> {
+            String name = required(order, "name");
             boolean isForced = Boolean.parseBoolean(order.get("force"));
-            Optional<String> conflict = isForced ? Optional.empty() : conflictWithCanary(order);
-            if (conflict.isPresent()) {
-                throw new IllegalArgumentException(conflict.get());
-            }
             ConfigUpdate update = update(order).by("inspector");
             String purpose = update.comment();
             update = update.because((purpose.isEmpty() ? "" : purpose + ": ") + required(order, "reason"));
-            Publication done = publisher(order).publish(isForced ? update.force() : update);
+            update = isForced ? update.force() : update;
+            String remark = (isForced ? " by force" : "") + (purpose.isEmpty() ? "" : " (" + purpose + ")");
+            Optional<Rollout> plan = plan(order);
+            if (plan.isPresent()) {
+                requireNoHiddenValue(order, update);
+                rollouts.begin(name, update, plan.get(), options.configCheckTimeout());
+                return "began a rollout of " + name + " in the steps " + required(order, "steps") + remark;
+            }
+            Publication done = publisher(order).publish(update);
             boolean isCanary =
                     order.containsKey("percent") || !names(order, "instance:").isEmpty();
-            return "published " + (isCanary ? "canary " : "revision ") + done.revision() + " of "
-                    + required(order, "name") + (isForced ? " by force" : "")
-                    + (purpose.isEmpty() ? "" : " (" + purpose + ")");
+            return "published " + (isCanary ? "canary " : "revision ") + done.revision() + " of " + name + remark;
         });
     }
 
-    /** Withdraws the canary that the operator has seen, and returns a description. */
+    /** Withdraws the canary or the rollout that the operator has seen, and returns a description. */
     String withdraw(Map<String, String> order) throws InterruptedException {
         ConfigPublisher publisher = publisher(order);
         long revision = number(order, "revision");
@@ -98,6 +107,7 @@ final class ConfigEditor {
                 || !publisher.withdrawCanary()) {
             throw new IllegalArgumentException("canary " + revision + " has ended in the meantime");
         }
+        rollouts.latest(publisher.name()).ifPresent(run -> run.onWithdrawal(revision, required(order, "reason")));
         return "withdrew canary " + revision + " of " + publisher.name();
     }
 
@@ -105,10 +115,37 @@ final class ConfigEditor {
         return quorate.configPublisher(required(order, "name"));
     }
 
-    /** The publisher would permit an edit that equals the canary, and so confirm the guess of a secret. */
-    private Optional<String> conflictWithCanary(Map<String, String> order) throws InterruptedException {
-        Optional<Canary> running = isEdit(order) ? publisher(order).status().canary() : Optional.empty();
-        return running.map(canary -> "canary " + canary.revision() + " is running; promote or withdraw it first");
+    private static Optional<Rollout> plan(Map<String, String> order) {
+        return Optional.ofNullable(order.get("steps"))
+                .map(steps -> Rollout.inSteps(steps).bake(bakeTime(required(order, "bake"))));
+    }
+
+    private static Duration bakeTime(String text) {
+        try {
+            return Durations.parse(text);
+        } catch (DateTimeException | ArithmeticException e) {
+            throw new IllegalArgumentException("the bake time reads like 30s, 2m or 1h", e);
+        }
+    }
+
+    /**
+     * Returns whether an edit sets a value that the page would hide. An instance needs a restart only for a value that
+     * differs from its own, so the restart keys of such an edit would confirm the guess of a secret.
+     */
+    private static boolean setsHiddenValue(Map<String, String> order, ConfigCheck check) {
+        ValueMask mask = ValueMask.of(check);
+        return isEdit(order)
+                && names(order, "set:").stream()
+                        .anyMatch(key -> mask.reasonToHide(key, Bytes.utf8(order.getOrDefault("set:" + key, "")))
+                                .isPresent());
+    }
+
+    /** A rollout is refused for its restart keys, so it would begin only for the right guess. */
+    private void requireNoHiddenValue(Map<String, String> order, ConfigUpdate update) throws InterruptedException {
+        if (isEdit(order) && setsHiddenValue(order, publisher(order).check(update))) {
+            throw new IllegalArgumentException("the page rolls out only values that all instances let it show;"
+                    + " publish a canary, or use the command line");
+        }
     }
 
     private ConfigUpdate update(Map<String, String> order) throws InterruptedException {
@@ -170,11 +207,15 @@ final class ConfigEditor {
         return names;
     }
 
-    private static Map<String, Object> answer(ConfigCheck.Answer answer) {
+    static List<String> listed(Collection<String> all) {
+        return all.stream().limit(MAX_LISTED).toList();
+    }
+
+    private static Map<String, Object> answer(ConfigCheck.Answer answer, boolean hidesRestart) {
         return Map.of(
                 "owner", answer.owner(),
                 "refuses", answer.refusal().orElse(""),
-                "ignores",
-                        answer.unknownKeys().keySet().stream().limit(MAX_LISTED).toList());
+                "ignores", listed(answer.unknownKeys().keySet()),
+                "restart", hidesRestart ? List.of() : listed(answer.restartKeys()));
     }
 }

@@ -8,20 +8,17 @@ import io.quorate.config.ConfigPublisher.Difference;
 import io.quorate.config.ConfigUpdate;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
  * Shows and compares stored revisions of a configuration. No other class puts a value into a response.
  *
- * <p>It never compares with a value from a request, because the result would confirm the guess of a secret.
+ * <p>It never compares with a value from a request, because the result would confirm the guess of a secret. The values
+ * of a revision need no limit of their own: a check passes only those that fit into one value of the backend.
  */
 final class ConfigValues {
 
     static final int MAX_KEYS = 1000;
-
-    /** The greatest size of the values of one revision in a response. */
-    private static final int MAX_BYTES = 1 << 20;
 
     private final Quorate quorate;
     private final InspectorOptions options;
@@ -62,19 +59,15 @@ final class ConfigValues {
 
     private static void addColumn(
             Map<String, Map<String, Object>> rows, String column, ConfigEntries entries, ValueMask mask) {
-        int bytes = 0;
         for (Map.Entry<String, Map<String, Object>> row : rows.entrySet()) {
             Bytes value = entries.asMap().get(row.getKey());
             if (value == null) {
                 continue;
             }
-            Optional<String> reason = mask.reasonToHide(row.getKey(), value);
-            if (reason.isEmpty() && bytes + value.size() <= MAX_BYTES) {
-                bytes += value.size();
-                row.getValue().put(column, Map.of("value", value.utf8()));
-            } else {
-                row.getValue().put(column, Map.of("hidden", reason.orElse("the revision is too large for this page")));
-            }
+            Map<String, String> cell = mask.reasonToHide(row.getKey(), value)
+                    .map(reason -> Map.of("hidden", reason))
+                    .orElseGet(() -> Map.of("value", value.utf8()));
+            row.getValue().put(column, cell);
         }
     }
 }

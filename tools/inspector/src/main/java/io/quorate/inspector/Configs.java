@@ -1,39 +1,22 @@
 package io.quorate.inspector;
 
-import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher.Canary;
-import io.quorate.config.ConfigPublisher.Content;
-import io.quorate.config.ConfigPublisher.Publication;
+import io.quorate.config.ConfigPublisher.Overview;
+import io.quorate.config.ConfigPublisher.Revision;
 import io.quorate.config.ConfigPublisher.Status;
+import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.config.ConfigSnapshot.Origin;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /** Configurations, with the instances that run them. Any caller may ask for them, so they have no values. */
-final class Configs extends Section<Configs.Config> {
+final class Configs extends Section<Status> {
 
     private final StateCache stateCache;
-
-    /** A configuration and its instances at one moment. */
-    record Config(Content content, Status status) {
-
-        /** An override file hides the origin, but only a canary is newer than the published revision. */
-        boolean runsCanary(Status.Instance instance) {
-            return instance.origin()
-                    .filter(origin -> origin == Origin.CANARY
-                            || (origin == Origin.OVERRIDE_FILE && instance.revision() > content.revision()))
-                    .isPresent();
-        }
-
-        boolean isBehind(Status.Instance instance) {
-            return instance.revision() != content.revision() && !runsCanary(instance);
-        }
-    }
 
     Configs(StateCache stateCache) {
         super(stateCache.configs, stateCache.configInstances);
@@ -42,95 +25,110 @@ final class Configs extends Section<Configs.Config> {
     }
 
     @Override
-    Map<String, Config> all() {
-        SortedMap<String, Content> contents = stateCache.configs.all();
-        SortedMap<String, List<Status.Instance>> instances = stateCache.configInstances.all();
+    Map<String, Status> all() {
+        SortedMap<String, List<Instance>> instances = stateCache.configInstances.all();
+        Map<String, Status> all = new TreeMap<>();
         // Instances may wait for a configuration that was never published.
-        TreeSet<String> names = new TreeSet<>(contents.keySet());
-        names.addAll(instances.keySet());
-        Map<String, Config> all = new LinkedHashMap<>();
-        for (String name : names) {
-            Content content = contents.getOrDefault(name, new Content(0, ConfigEntries.EMPTY));
-            all.put(name, new Config(content, new Status(content.revision(), instances.getOrDefault(name, List.of()))));
+        instances.forEach((name, waiting) -> all.put(name, new Status(0, waiting, Optional.empty())));
+        for (Map.Entry<String, Overview> each : stateCache.configs.all().entrySet()) {
+            Overview stored = each.getValue();
+            List<Instance> running = instances.getOrDefault(each.getKey(), List.of());
+            all.put(each.getKey(), new Status(stored.revision(), running, stored.canary()));
         }
         return all;
     }
 
     @Override
-    Optional<String> problem(Config config) {
-        int refusing = config.status().refusing().size();
-        long old = config.status().instances().stream().filter(config::isBehind).count();
+    Optional<String> problem(Status status) {
+        long refusing = status.refusing().size();
+        long unwell = status.instances().stream()
+                .filter(instance -> instance.problem().isPresent())
+                .count();
+        long old = status.instances().stream()
+                .filter(instance -> isBehind(status, instance))
+                .count();
         if (refusing > 0) {
             return Optional.of(refusing == 1 ? "1 refuses it" : refusing + " refuse it");
+        }
+        if (unwell > 0) {
+            return Optional.of(unwell == 1 ? "1 has a problem" : unwell + " have a problem");
         }
         return old > 0 ? Optional.of(old + " not up to date") : Optional.empty();
     }
 
-    @Override
-    void row(Config config, Map<String, Object> row) {
-        row.put("revision", Long.toString(config.content().revision()));
-        row.put("instances", config.status().instances().size());
-        row.put("upToDate", config.status().upToDate().size());
-        row.put(
-                "onCanary",
-                config.status().instances().stream().filter(config::runsCanary).count());
+    private static boolean hasCanary(Status status, Instance instance) {
+        return status.canary()
+                .filter(canary -> canary.revision() == instance.revision())
+                .isPresent();
+    }
+
+    private static boolean isBehind(Status status, Instance instance) {
+        return !instance.runs(hasCanary(status, instance) ? instance.revision() : status.revision());
     }
 
     @Override
-    void details(String name, Config config, Map<String, Object> item) throws InterruptedException {
+    void row(Status status, Map<String, Object> row) {
+        row.put("revision", Long.toString(status.revision()));
+        row.put("instances", status.instances().size());
+        row.put("upToDate", status.upToDate().size());
+        row.put("onCanary", status.onCanary().size());
+    }
+
+    @Override
+    void details(String name, Status status, Map<String, Object> item) throws InterruptedException {
+        // Instances that need attention come first, so that the limit does not hide them.
         item.put(
                 "watchers",
-                config.status().instances().stream()
-                        .sorted(Comparator.comparingLong(Status.Instance::revision)
-                                .thenComparing(Status.Instance::owner))
+                status.instances().stream()
+                        .sorted(Comparator.comparing((Instance instance) -> !isBehind(status, instance)
+                                        && instance.refusal().isEmpty())
+                                .thenComparing(instance -> !hasCanary(status, instance))
+                                .thenComparing(Instance::owner))
                         .limit(MOST)
-                        .map(instance -> instance(config, instance))
+                        .map(instance -> instance(status, instance))
                         .toList());
+        ConfigDetails.Stored stored = stateCache.configDetails.of(name, status.revision());
         item.put(
                 "history",
-                stateCache.configDetails.history(name, config.status()).stream()
-                        .map(Configs::publication)
-                        .toList());
-        item.put(
-                "keys",
-                config.content().entries().keys().stream()
-                        .limit(ConfigValues.MAX_KEYS)
-                        .toList());
-        item.put("keyCount", config.content().entries().size());
-        stateCache.configDetails.canary(name, config.status()).ifPresent(canary -> item.put("canary", canary(canary)));
+                stored.history().stream().limit(MOST).map(Configs::revision).toList());
+        item.put("keys", stored.keys().stream().limit(ConfigValues.MAX_KEYS).toList());
+        item.put("keyCount", stored.keys().size());
+        status.canary().ifPresent(canary -> item.put("canary", canary(canary)));
+        stateCache.rollouts.latest(name).ifPresent(rollout -> item.put("rollout", rollout.describe()));
     }
 
     private static Map<String, Object> canary(Canary canary) {
         return Map.of(
                 "revision", Long.toString(canary.revision()),
-                "instances", canary.instances().stream().limit(MOST).toList(),
+                "sessions",
+                        canary.instances().stream()
+                                .limit(MOST)
+                                .map(Object::toString)
+                                .toList(),
+                "isRollout", canary.isRollout(),
                 "author", canary.author(),
                 "reason", canary.comment());
     }
 
-    private static Map<String, Object> instance(Config config, Status.Instance instance) {
+    private static Map<String, Object> instance(Status status, Instance instance) {
         return Map.of(
-                "owner",
-                instance.owner(),
-                "revision",
-                Long.toString(instance.revision()),
-                "origin",
-                instance.origin().map(Origin::name).orElse(""),
-                "canary",
-                config.runsCanary(instance),
-                "behind",
-                config.isBehind(instance),
-                "ignores",
-                instance.ignoredKeys().stream().limit(ConfigEditor.MAX_LISTED).toList(),
-                "refuses",
-                instance.refusal().map(Status.Refusal::reason).orElse(""));
+                "owner", instance.owner(),
+                "session", instance.session().toString(),
+                "revision", Long.toString(instance.revision()),
+                "origin", instance.origin().map(Origin::name).orElse(""),
+                "canary", hasCanary(status, instance),
+                "behind", isBehind(status, instance),
+                "ignores", ConfigEditor.listed(instance.ignoredKeys()),
+                "restart", ConfigEditor.listed(instance.restartKeys()),
+                "problem", instance.problem().orElse(""),
+                "refuses", instance.refusal().map(Status.Refusal::reason).orElse(""));
     }
 
-    private static Map<String, Object> publication(Publication publication) {
+    private static Map<String, Object> revision(Revision revision) {
         return Map.of(
-                "revision", Long.toString(publication.revision()),
-                "author", publication.author(),
-                "reason", publication.comment(),
-                "at", publication.publishedAt().toEpochMilli());
+                "revision", Long.toString(revision.revision()),
+                "author", revision.author(),
+                "reason", revision.comment(),
+                "at", revision.publishedAt().toEpochMilli());
     }
 }

@@ -105,7 +105,10 @@ public final class Inspector implements AutoCloseable {
         }
     }
 
-    /** Stops the server and its watches, and waits for its threads for at most five seconds. */
+    /**
+     * Stops the server and its watches, and waits for its threads for at most five seconds. It withdraws the rollouts
+     * that operators have begun on the page, and does not wait until the instances have followed.
+     */
     @Override
     public void close() {
         server.stop(0);

@@ -78,7 +78,6 @@ final class Site {
     private final Actions actions;
     private final ConfigEditor editor;
     private final ConfigValues values;
-    private final ConfigDetails configDetails;
 
     Site(Quorate quorate, StateCache stateCache, InspectorOptions options) {
         byte[] random = new byte[16];
@@ -86,10 +85,9 @@ final class Site {
         this.token = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
         this.facts = new PageQueries(quorate, stateCache, options);
         this.options = options;
-        this.editor = new ConfigEditor(quorate, options);
+        this.editor = new ConfigEditor(quorate, stateCache.rollouts, options);
         this.values = new ConfigValues(quorate, options);
         this.actions = new Actions(quorate, stateCache, editor);
-        this.configDetails = stateCache.configDetails;
     }
 
     /** Returns the token that actions and values need, or empty if the options allow neither. */
@@ -164,8 +162,6 @@ final class Site {
             case CHECK -> editor.check(order);
             default -> Map.of("done", actions.act(order));
         };
-        // The operator may have met or changed a canary that no instance reports.
-        configDetails.forget(Actions.required(order, "name"));
         return json(200, answer);
     }
 

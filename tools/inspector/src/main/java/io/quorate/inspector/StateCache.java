@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The state of the backend, as the inspector knows it. While a page is open, it watches the recipes, and asks for the
- * members and sessions now and then.
+ * members and sessions now and then. It also keeps the rollouts that operators have begun on the page.
  *
  * <p>Thread-safe.
  */
@@ -42,7 +42,7 @@ final class StateCache implements AutoCloseable {
     final OnDemandWatch<ServiceSnapshot> services;
     final OnDemandWatch<TaskQueueSnapshot> taskQueues;
     final OnDemandWatch<ShardMap> shards;
-    final OnDemandWatch<ConfigPublisher.Content> configs;
+    final OnDemandWatch<ConfigPublisher.Overview> configs;
     final OnDemandWatch<List<Instance>> configInstances;
     final CachedQuery<BackendView> members;
 
@@ -58,9 +58,11 @@ final class StateCache implements AutoCloseable {
     });
 
     final ConfigDetails configDetails;
+    final Rollouts rollouts;
 
     StateCache(Quorate quorate) {
         configDetails = new ConfigDetails(quorate);
+        rollouts = new Rollouts(quorate);
         QUEUES.forEach(kind ->
                 queues.put(kind, new OnDemandWatch<>(() -> quorate.admin().watchQueues(kind))));
         breakers = new OnDemandWatch<>(quorate.admin()::watchCircuitBreakers);
@@ -106,6 +108,7 @@ final class StateCache implements AutoCloseable {
 
     @Override
     public void close() {
+        rollouts.close();
         timer.shutdownNow();
         watchers.forEach(OnDemandWatch::close);
     }

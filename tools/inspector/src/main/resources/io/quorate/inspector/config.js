@@ -2,33 +2,64 @@ import { Component, createRef } from './preact.mjs';
 import { html, Badge, plural, post, time } from './parts.js';
 
 const DOCUMENT = 'document';
-const ORIGINS = { HISTORY: 'from the history', LAST_GOOD_FILE: 'from its last good file', OVERRIDE_FILE: 'with an override file' };
 const VERBS = { publish: 'Publish', rollback: 'Roll back', promote: 'Promote' };
 
 const omitted = (count) => count > 0 && html`<p class="soft">This page leaves out ${plural(count, 'more key', 'more keys')}.</p>`;
 
-// ---- the drawer
-
-function Instance({ each }) {
-  return html`<li>
-    <strong>${each.owner}</strong> <span class="soft">${each.revision === '-1' ? 'runs none' : 'runs ' + each.revision} ${ORIGINS[each.origin]}</span>
-    ${each.canary && html` <${Badge} tone="busy">canary<//>`}
-    ${each.behind && html` <${Badge} tone="bad">behind<//>`}
-    ${each.ignores.length > 0 && html`<span class="soft small">ignores ${each.ignores.join(', ')}</span>`}
-    ${each.refuses && html`<p class="reason">${each.refuses}</p>`}</li>`;
+/** Returns the owner name of a session. It adds the session if the name is not unique. */
+function nameOf(session, watchers) {
+  const owner = watchers.find((each) => each.session === session)?.owner;
+  if (owner === undefined) return session;
+  return watchers.some((each) => each.owner === owner && each.session !== session) ? `${owner} (${session})` : owner;
 }
 
+// ---- the drawer
+
+function Instance({ each, item }) {
+  const { revision, origin, canary, behind, ignores, restart, problem, refuses } = each;
+  const isOld = behind && !canary && revision !== item.revision;
+  return html`<li>
+    <strong>${nameOf(each.session, item.watchers)}</strong> <span class="soft">
+      ${revision === '-1' ? 'runs none' : (behind && !isOld ? 'has ' : 'runs ') + revision}
+      ${origin === 'LAST_GOOD_FILE' && ' from its last good file'}</span>
+    ${canary && html` <${Badge} tone="busy">canary<//>`}
+    ${isOld && html` <${Badge} tone="bad">behind<//>`}
+    ${restart.length > 0 && html` <${Badge} tone="bad">needs a restart<//>
+      <span class="soft small">only a restart applies ${restart.join(', ')}</span>`}
+    ${ignores.length > 0 && html`<span class="soft small">ignores ${ignores.join(', ')}</span>`}
+    ${problem && html`<p class="reason">${problem}</p>`}
+    ${refuses && html`<p class="reason">${refuses}</p>`}</li>`;
+}
+
+/** Shows a canary, which may be the current step of any publisher's rollout. */
 function Canary({ item, act, view }) {
-  const { revision, instances, reason, author } = item.canary;
-  const withdraw = () =>
-    act({ action: 'withdraw', name: item.name, revision, title: 'Withdraw canary ' + revision, text: 'Its instances return to the published revision.' });
-  return html`<h3>Canary</h3>
-    <p><code>${revision}</code> ${reason || 'no reason given'}<span class="soft small">for ${instances.join(', ')} · ${author || 'unknown'}</span></p>
+  const { revision, sessions, isRollout, reason, author } = item.canary;
+  const what = (isRollout ? 'the rollout of ' : 'canary ') + revision;
+  const text = 'Its instances return to the published revision.';
+  const show = (task) => view({ item, revision, base: item.revision, ...task });
+  const names = sessions.map((session) => nameOf(session, item.watchers));
+  return html`<h3>${isRollout ? 'Rollout' : 'Canary'}</h3>
+    <p><${Badge}>${revision}<//> ${reason || 'no reason given'}
+      <span class="soft small">for ${names.join(', ')} · ${author || 'unknown'}</span></p>
     <div class="buttons">
-      ${view && html`<button onClick=${() => view({ item, revision, base: item.revision, title: 'Canary ' + revision })}>Changes</button>`}
-      ${act && html`<button onClick=${() => view({ item, revision, base: item.revision, action: 'promote', title: 'Promote canary ' + revision })}>Promote</button>
-        <button class="danger" onClick=${withdraw}>Withdraw</button>`}
+      ${view && html`<button onClick=${() => show({ title: 'Changes of ' + what })}>Changes</button>`}
+      ${act && !isRollout && html`
+        <button onClick=${() => show({ action: 'promote', title: 'Promote ' + what })}>Promote</button>`}
+      ${act && html`<button class="danger"
+        onClick=${() => act({ action: 'withdraw', name: item.name, revision, title: 'Withdraw ' + what, text })}>
+        Withdraw</button>`}
     </div>`;
+}
+
+/** Shows the latest rollout that this inspector has begun. */
+function Progress({ state, reason, lines, outcome }) {
+  const tone = { running: 'busy', published: 'good' }[state] ?? 'bad';
+  return html`<section class="rollout" role="status">
+    <h3>Latest rollout from this inspector</h3>
+    <p><${Badge} tone=${tone}>${state}<//> ${reason}</p>
+    <ol>${lines.map((line) => html`<li>${line}</li>`)}</ol>
+    ${outcome && html`<p class=${tone === 'good' ? 'said' : 'reason'}>${outcome}</p>`}
+  </section>`;
 }
 
 export function ConfigDetails({ item, act, view, values }) {
@@ -38,11 +69,12 @@ export function ConfigDetails({ item, act, view, values }) {
     ${view && values && html`<div class="buttons"><button onClick=${() => show(item.revision)}>Values</button>
       ${act && html`<button onClick=${() => change({ action: 'publish', title: 'Edit' })}>Edit</button>`}</div>`}
     ${item.canary && html`<${Canary} item=${item} act=${act} view=${view} />`}
+    ${item.rollout && html`<${Progress} ...${item.rollout} />`}
     <h3>Instances</h3>
-    <ul class="plain">${item.watchers.map((each) => html`<${Instance} each=${each} />`)}</ul>
+    <ul class="plain">${item.watchers.map((each) => html`<${Instance} each=${each} item=${item} />`)}</ul>
     <h3>History</h3>
     <ul class="plain history">${item.history.map(({ revision, reason, at, author }, i) => html`<li key=${revision}>
-      <code>${revision}</code> ${reason || 'no reason given'}<span class="soft small">${time(at)} · ${author || 'unknown'}</span>
+      <${Badge}>${revision}<//> ${reason || 'no reason given'}<span class="soft small">${time(at)} · ${author || 'unknown'}</span>
       ${view && html`<div class="buttons"><button onClick=${() => show(revision, item.history[i + 1]?.revision)}>Changes</button>
         ${act && revision !== item.revision && html`
           <button onClick=${() => change({ revision, action: 'rollback', title: 'Roll back to ' + revision })}>Roll back</button>`}</div>`}</li>`)}
@@ -167,34 +199,48 @@ function fieldsOf(rows) {
   return fields;
 }
 
-function Target({ watchers, target, instances, percent, onChange }) {
-  const owners = [...new Set([...watchers.map((each) => each.owner), ...instances])].sort();
-  const choose = (owner, chosen) => onChange({ instances: chosen ? [...instances, owner] : instances.filter((each) => each !== owner) });
+function Target({ action, watchers, target, instances, percent, steps, bake, onChange }) {
+  const choices = [...new Set([...watchers.map((each) => each.session), ...instances])]
+    .map((session) => ({ session, name: nameOf(session, watchers) }))
+    .sort((a, b) => a.name.localeCompare(b.name));
+  const choose = (session, chosen) =>
+    onChange({ instances: chosen ? [...instances, session] : instances.filter((each) => each !== session) });
+  const field = (name, value) =>
+    ({ name, value, size: 8, autocomplete: 'off', onInput: (e) => onChange({ [name]: e.target.value }) });
   return html`<div class="choices">
     <select aria-label="Instances" value=${target} onChange=${(e) => onChange({ target: e.target.value })}>
       <option value="all">For all instances</option>
       <option value="named">As a canary for chosen instances</option>
       <option value="share">As a canary for a percentage</option>
+      ${action !== 'promote' && html`<option value="steps">In steps</option>`}
     </select>
-    ${target === 'named' && owners.map((owner) => html`
-      <${Option} key=${owner} checked=${instances.includes(owner)} onChange=${(chosen) => choose(owner, chosen)}>${owner}<//>`)}
+    ${target === 'named' && choices.map(({ session, name }) => html`<${Option} key=${session}
+      checked=${instances.includes(session)} onChange=${(chosen) => choose(session, chosen)}>${name}<//>`)}
+    ${target === 'steps' && html`<label class="option">Steps <input ...${field('steps', steps)} /></label>
+      <label class="option">Bake time <input ...${field('bake', bake)} /></label>
+      <p class="soft small">Each step is a number or a percentage of instances, which must stay healthy for the bake
+        ${' '}time. Otherwise the rollout withdraws itself. It also does so if the inspector stops.</p>`}
     ${target === 'share' && html`<label class="option"><input name="percent" type="number" min="1" max="100" value=${percent}
       onInput=${(e) => onChange({ percent: e.target.value })} />percent</label>`}
   </div>`;
 }
 
-function Answers({ check }) {
-  const { reasons, answers, silent, answered, asked } = check;
+function Answers({ check, obstacle }) {
+  const { reasons, answers, silent, answered, asked, hidesRestart } = check;
   const summary = asked === 0 ? 'No instance is running, so none has checked it.' : `${answered} of ${asked} instances accept it.`;
   return html`<section class="answers" role="status">
     ${reasons.length > 0
       ? html`<div class="alarm"><strong>Refused</strong>${reasons.map((reason) => html`<p>${reason}</p>`)}</div>`
       : html`<p class=${asked > 0 && answered === asked ? 'said' : 'note'}>${summary}</p>`}
+    ${reasons.length === 0 && obstacle && html`<p class="reason">${obstacle}</p>`}
+    ${reasons.length === 0 && answered > 0 && hidesRestart && html`
+      <p class="soft small">The change sets a hidden value, so the page does not say which keys need a restart.</p>`}
     <ul class="plain">
-      ${answers.map(({ owner, refuses, ignores }) => html`<li><strong>${owner}</strong>
+      ${answers.map(({ owner, refuses, ignores, restart }) => html`<li><strong>${owner}</strong>
         ${refuses && html` <${Badge} tone="bad">refuses<//> ${refuses}`}
         ${ignores.length > 0 && html` <${Badge} tone="busy">would ignore<//> <code>${ignores.join(', ')}</code>`}
-        ${!refuses && ignores.length === 0 && html` <${Badge} tone="good">accepts<//>`}</li>`)}
+        ${restart.length > 0 && html` <${Badge} tone="busy">needs a restart for<//> <code>${restart.join(', ')}</code>`}
+        ${!refuses && ignores.length + restart.length === 0 && html` <${Badge} tone="good">accepts<//>`}</li>`)}
       ${silent.map((owner) => html`<li><strong>${owner}</strong> <${Badge}>did not answer<//></li>`)}
     </ul>
   </section>`;
@@ -206,7 +252,7 @@ function Answers({ check }) {
  */
 export class ConfigDialog extends Component {
   dialog = createRef();
-  state = { target: 'all', instances: [], percent: '10', reason: '', confirmed: '' };
+  state = { target: 'all', instances: [], percent: '10', steps: '1,25%', bake: '1m', reason: '', confirmed: '' };
 
   componentDidMount() {
     this.dialog.current.showModal();
@@ -237,13 +283,14 @@ export class ConfigDialog extends Component {
 
   order() {
     const { item: { name }, action, revision } = this.props;
-    const { base, rows, target, instances, percent } = this.state;
+    const { base, rows, target, instances, percent, steps, bake } = this.state;
     if (target === 'named' && instances.length === 0) throw new Error('Choose at least one instance for the canary.');
     return {
       action, name, revision, base,
       ...(this.isEditor && fieldsOf(rows)),
-      ...(target === 'named' && Object.fromEntries(instances.map((owner) => ['instance:' + owner, '']))),
+      ...(target === 'named' && Object.fromEntries(instances.map((session) => ['instance:' + session, '']))),
       ...(target === 'share' && { percent }),
+      ...(target === 'steps' && { steps, bake }),
     };
   }
 
@@ -264,6 +311,10 @@ export class ConfigDialog extends Component {
     const { rows, base, check, busy, error, force } = state;
     const outdated = action && rows && !busy && base !== item.revision;
     const refused = check && check.reasons.length > 0;
+    const inSteps = state.target === 'steps';
+    const obstacle = inSteps && check?.hidesRestart
+      && 'The page rolls out only values that all instances let it show. Publish a canary, or use the command line.';
+    const blocked = !check || outdated || obstacle || (refused && !force);
     const field = (name) => ({ name, required: true, autocomplete: 'off', value: state[name], onInput: (e) => this.setState({ [name]: e.target.value }) });
     return html`<dialog class="config" ref=${this.dialog} aria-label=${title} onClose=${this.closed}>
       <form onSubmit=${this.publish} spellcheck=${false}>
@@ -277,21 +328,21 @@ export class ConfigDialog extends Component {
             ? html`<${Editor} rows=${rows} onChange=${(next) => this.change({ rows: next })} />`
             : html`<${Values} rows=${rows} base=${base} revision=${revision} />`}
           ${omitted(state.omitted)}
-          ${action && html`<${Target} ...${state} watchers=${item.watchers} onChange=${this.change} />
+          ${action && html`<${Target} ...${state} action=${action} watchers=${item.watchers} onChange=${this.change} />
             <div class="pair"><label>Reason, for the history <input ...${field('reason')} maxlength="200" /></label>
               <label><span>Type <code>${item.name}</code> to confirm</span> <input ...${field('confirmed')} /></label></div>`}
         </fieldset>`}
         ${item.canary && (action === 'rollback' || (this.isEditor && force)) && html`<p class="note">This also ends canary ${item.canary.revision}.</p>`}
         ${outdated && html`<p class="note line">Revision ${item.revision} was published in the meantime.
           <button type="button" onClick=${() => this.load(item.revision)}>Continue from it</button></p>`}
-        ${check && html`<${Answers} check=${check} />`}
+        ${check && html`<${Answers} check=${check} obstacle=${obstacle} />`}
         ${busy && html`<p class="soft" role="status">Waiting for the instances …</p>`}
         ${error && html`<p class="reason" role="alert">${error}</p>`}
         <footer>
-          ${refused && html`<${Option} checked=${force} onChange=${(chosen) => this.setState({ force: chosen })}>Force it despite the refusal<//>`}
+          ${refused && !inSteps && html`<${Option} checked=${force} onChange=${(chosen) => this.setState({ force: chosen })}>Force it despite the refusal<//>`}
           <button type="button" onClick=${() => onClose()}>${action ? 'Cancel' : 'Close'}</button>
           ${action && html`<button type="button" disabled=${!rows || busy || outdated} onClick=${this.check}>Check</button>
-            <button class="danger" disabled=${!check || outdated || (refused && !force)}>${VERBS[action]}</button>`}
+            <button class="danger" disabled=${!!blocked}>${inSteps ? 'Begin the rollout' : VERBS[action]}</button>`}
         </footer>
       </form>
     </dialog>`;

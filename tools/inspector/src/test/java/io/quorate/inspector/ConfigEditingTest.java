@@ -10,6 +10,8 @@ import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
+import io.quorate.config.Rollout;
+import io.quorate.config.RolloutWithdrawnException;
 import io.quorate.config.Secret;
 import io.quorate.embedded.EmbeddedEnsemble;
 import java.io.IOException;
@@ -24,6 +26,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,7 +99,7 @@ final class ConfigEditingTest {
         post(200, ACT, "set:gateway", SECRET + "b", "set:next", SECRET, "later:next", "");
         long second = publisher.current().revision();
         post(200, ACT, "set:limit", "6", "instance:b", "");
-        long canary = item().at("/canary/revision").asLong();
+        long canary = publisher.status().canary().orElseThrow().revision();
 
         assertThat(values(first).findValuesAsString("value")).containsExactly("5");
         assertThat(values(canary).findValuesAsString("value")).containsExactly("6");
@@ -129,14 +133,135 @@ final class ConfigEditingTest {
         }
 
         post(200, ACT, "set:gateway", SECRET + "b", "percent", 1);
-        assertThat(post(400, ACT, "set:gateway", SECRET + "b")).isEqualTo(post(400, ACT, "set:gateway", "a guess"));
+        assertThat(post(409, ACT, "set:gateway", SECRET + "b")).isEqualTo(post(409, ACT, "set:gateway", "a guess"));
+        assertThat(post(200, CHECK, "set:gateway", SECRET + "b")).isEqualTo(post(200, CHECK, "set:gateway", "a guess"));
+    }
+
+    @Test
+    void restartKeysDoNotConfirmTheGuessOfASecret() throws Exception {
+        run("a", ConfigWatcher.builder("shop", new RestartingCodec(Map.of("gateway", SECRET))));
+
+        assertThat(post(200, CHECK, "set:gateway", SECRET)).isEqualTo(post(200, CHECK, "set:gateway", "a guess"));
+        assertThat(rollOut(400, "1h", "set:gateway", SECRET)).isEqualTo(rollOut(400, "1h", "set:gateway", "a guess"));
+    }
+
+    @Test
+    void instanceThatNeedsARestartIsNotUpToDate() throws Exception {
+        run("a", ConfigWatcher.builder("shop", new RestartingCodec(Map.of("limit", "5"))));
+        assertThat(post(200, CHECK, "set:limit", "6").at("/answers/0/restart/0").asString())
+                .isEqualTo("limit");
+        assertThat(rollOut(409, "1h", "set:limit", "6").toString()).contains("only a restart applies it");
+        assertThat(item().has("rollout")).isFalse();
+
+        post(200, ACT, "set:limit", "6");
+        awaitItem("/watchers/0/restart/0", "limit");
+        awaitItem("/revision", "2");
+        assertThat(item().get("upToDate").asInt()).isZero();
+        assertThat(item().get("problem").asString()).isEqualTo("1 not up to date");
+    }
+
+    @Test
+    void canaryIsChosenBySession() throws Exception {
+        run("pid-1", ConfigWatcher.builder("shop", Shop.class));
+        run("pid-1", ConfigWatcher.builder("shop", Shop.class).healthCheck(() -> List.of("it is slow")));
+        String session = publisher.status().instances().get(1).session().toString();
+
+        post(200, ACT, "set:limit", "6", "instance:" + session, "");
+
+        awaitItem("/watchers/0/problem", "is unhealthy: it is slow");
+        awaitItem("/canary/sessions/0", session);
+        assertThat(item().at("/watchers/0/session").asString()).isEqualTo(session);
+        assertThat(item().get("onCanary").asInt()).isOne();
+        assertThat(item().get("problem").asString()).isEqualTo("1 has a problem");
+    }
+
+    @Test
+    void rolloutIsPublishedOrWithdrawsItself() throws Exception {
+        AtomicReference<List<String>> problems = new AtomicReference<>(List.of());
+        run("a", ConfigWatcher.builder("shop", Shop.class).healthCheck(problems::get));
+        rollOut(200, "0s", "set:limit", "6");
+        awaitItem("/rollout/outcome", "revision 2 was published");
+
+        problems.set(List.of("it is slow"));
+        rollOut(200, "1h", "action", "rollback", "revision", first);
+        awaitItem("/rollout/outcome", "revision 3 was withdrawn: a is unhealthy: it is slow");
+        assertThat(publisher.current().revision()).isEqualTo(2);
+    }
+
+    @Test
+    void operatorWithdrawsARolloutOfAnyPublisher() throws Exception {
+        run("a", ConfigWatcher.builder("shop", Shop.class));
+        rollOut(200, "1h", "set:limit", "6");
+        awaitItem("/rollout/lines/1", "running on a");
+        rollOut(409, "1h", "set:limit", "7");
+        awaitItem("/rollout/state", "running");
+        post(200, ACT, "action", "withdraw", "revision", 2, "reason", "too early");
+        awaitItem("/rollout/outcome", "revision 2 was withdrawn by an operator: too early");
+
+        CompletableFuture<?> foreign = publisher.rollOutAsync(
+                ConfigUpdate.create().set("limit", "8"), Rollout.inSteps("1").bake(Duration.ofHours(1)));
+        awaitItem("/canary/revision", "3");
+        awaitItem("/canary/isRollout", "true");
+        post(200, ACT, "action", "withdraw", "revision", 3);
+        assertThatThrownBy(foreign::join).hasCauseInstanceOf(RolloutWithdrawnException.class);
+        awaitItem("/rollout/outcome", "too early");
+    }
+
+    @Test
+    void closingTheInspectorWithdrawsItsRollout() throws Exception {
+        run("a", ConfigWatcher.builder("shop", Shop.class));
+        rollOut(200, "1h", "set:limit", "6");
+        assertThat(publisher.status().canary()).isPresent();
+
+        inspector.close();
+
+        await().atMost(WAIT_LIMIT).until(() -> publisher.status().canary().isEmpty());
+        assertThat(publisher.current().revision()).isEqualTo(first);
+    }
+
+    @Test
+    void invalidRolloutDoesNotBegin() throws Exception {
+        run("a", ConfigWatcher.builder("shop", Shop.class));
+        post(400, CHECK, "set:limit", "6", "steps", "a few", "bake", "1m");
+        rollOut(400, "soon", "set:limit", "6");
+        rollOut(400, "1h", "set:limit", "6", "force", true);
+        rollOut(409, "1h", "set:limit", "6", "base", 7);
+        assertThat(rollOut(409, "1h", "set:limit", "many").toString()).contains("not an int");
+        assertThat(item().has("rollout")).isFalse();
+    }
+
+    @Test
+    void rolloutsInMemoryAreBounded() throws Exception {
+        ConfigUpdate update = ConfigUpdate.create().set("limit", "6");
+        Rollout slow = Rollout.inSteps("1").bake(Duration.ofHours(1));
+        for (int i = 0; i <= Rollouts.MAX_ROLLOUTS; i++) {
+            ConfigPublisher other = operator.configPublisher("c" + i);
+            ConfigWatcher.builder(other.name(), ConfigCodec.raw()).start(operator);
+            await().atMost(WAIT_LIMIT)
+                    .pollInterval(Duration.ofMillis(5))
+                    .until(() -> !other.status().instances().isEmpty());
+        }
+        try (Rollouts rollouts = new Rollouts(operator)) {
+            for (int i = 0; i < Rollouts.MAX_ROLLOUTS; i++) {
+                rollouts.begin("c" + i, update, slow, WAIT_LIMIT);
+            }
+            assertThatThrownBy(() -> rollouts.begin("c16", update, slow, WAIT_LIMIT))
+                    .hasMessageContaining("16 rollouts are running");
+
+            operator.configPublisher("c3").withdrawCanary();
+            await().atMost(WAIT_LIMIT)
+                    .until(() -> rollouts.latest("c3").orElseThrow().describe().containsValue("withdrawn"));
+            rollouts.begin("c16", update, slow, WAIT_LIMIT);
+            assertThat(rollouts.latest("c3")).isEmpty();
+            assertThat(rollouts.latest("c0")).isPresent();
+        }
     }
 
     @Test
     void refusedOrOutdatedChangeIsNotPublished() throws Exception {
         run("a", ConfigWatcher.builder("shop", Shop.class));
         assertThat(post(409, ACT, "remove:limit", "").toString()).contains("limit: missing");
-        post(400, ACT, "set:.canary", "1");
+        post(400, ACT, "set:a\nb", "1");
         post(200, ACT, "remove:limit", "", "force", true);
 
         post(409, ACT, "set:limit", "6", "base", first, "force", true);
@@ -163,14 +288,9 @@ final class ConfigEditingTest {
         await().atMost(WAIT_LIMIT).until(() -> item().get("watchers").isEmpty());
 
         post(400, ACT, "action", "withdraw", "revision", first);
-        post(
-                200,
-                ACT,
-                "action",
-                "withdraw",
-                "revision",
-                item().at("/canary/revision").asString());
-        assertThat(item().has("canary")).isFalse();
+        awaitItem("/canary/revision", "2");
+        post(200, ACT, "action", "withdraw", "revision", 2);
+        await().atMost(WAIT_LIMIT).until(() -> !item().has("canary"));
     }
 
     @Test
@@ -200,7 +320,7 @@ final class ConfigEditingTest {
 
         Map<String, String> texts = new HashMap<>();
         for (int i = 0; i <= ConfigValues.MAX_KEYS; i++) {
-            texts.put("texts/" + i, "x".repeat(2048));
+            texts.put("texts/" + i, "x");
         }
         long large = publisher
                 .publish(ConfigUpdate.replaceAll(ConfigEntries.ofText(texts)))
@@ -208,7 +328,7 @@ final class ConfigEditingTest {
         run("a", ConfigWatcher.builder("shop", Texts.class));
         JsonNode shown = values(large);
         assertThat(shown.get("omitted").asInt()).isOne();
-        assertThat(shown.findValues("value")).hasSize(512);
+        assertThat(shown.findValues("value")).hasSize(ConfigValues.MAX_KEYS);
     }
 
     @Test
@@ -217,9 +337,7 @@ final class ConfigEditingTest {
         run("a", ConfigWatcher.builder("shop", Shop.class).lastGoodFile(file));
         await().atMost(WAIT_LIMIT).until(() -> Files.exists(file));
         clients.remove(0).close();
-        for (int i = 0; i < ConfigUpdate.HISTORY_LIMIT; i++) {
-            publisher.publish(ConfigUpdate.create().set("limit", "many").force());
-        }
+        publisher.publish(ConfigUpdate.create().set("limit", "many").force().keepHistory(1));
         run("b", ConfigWatcher.builder("shop", Shop.class).lastGoodFile(file));
 
         await().atMost(WAIT_LIMIT)
@@ -266,6 +384,17 @@ final class ConfigEditingTest {
                 .readTree(
                         http.send(request, HttpResponse.BodyHandlers.ofString()).body())
                 .get("item");
+    }
+
+    private void awaitItem(String path, String part) {
+        await().atMost(WAIT_LIMIT)
+                .pollInterval(Duration.ofMillis(5))
+                .untilAsserted(() -> assertThat(item().at(path).asString("")).contains(part));
+    }
+
+    private JsonNode rollOut(int status, String bake, Object... fields) throws InterruptedException {
+        Stream<Object> all = Stream.concat(Stream.of("steps", "1", "bake", bake), Stream.of(fields));
+        return post(status, ACT, all.toArray());
     }
 
     private JsonNode values(long revision) {

@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.Quorate;
+import io.quorate.SessionId;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
+import io.quorate.config.Rollout;
 import io.quorate.config.jackson.Jackson3Codec;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.lease.LockLease;
@@ -275,8 +277,7 @@ final class InspectorPageTest {
     }
 
     private void tryAndWithdrawCanary(PriceService service) throws IOException {
-        click("Edit");
-        type("Value of discount", "20");
+        editDiscount("20");
         click("As a canary for chosen instances");
         click("shop-2");
         confirm("try a greater discount");
@@ -287,16 +288,13 @@ final class InspectorPageTest {
         awaitText("tbody", "1 on a canary");
         awaitText("aside", "for shop-2", "canary");
         assertFits("CONFIG-canary");
-        click("Withdraw");
-        confirm("too expensive");
-        field("confirmed").sendKeys(Keys.ENTER);
+        withdraw("too expensive");
         await().atMost(WAIT_LIMIT).until(() -> service.discounts().equals(List.of(3, 3, 3)));
         awaitText("main", "withdrew canary", "3 of 3");
     }
 
     private void surviveForcedValue(PriceService service) throws InterruptedException, IOException {
-        click("Edit");
-        type("Value of discount", "<b>half</b>");
+        editDiscount("<b>half</b>");
         confirm("half the price");
         click("Check");
         awaitText(".answers", "shop-3 refuses discount: the value is not an int");
@@ -304,7 +302,7 @@ final class InspectorPageTest {
         submit("Publish");
         service.restart(1, 2, 3);
         assertThat(service.discounts()).containsExactly(3, 3, 3);
-        awaitText("aside", "3 refuse it", "from the history behind", "half the price");
+        awaitText("aside", "3 refuse it", "runs 2 behind", "half the price");
         assertFits("CONFIG-behind");
     }
 
@@ -319,8 +317,7 @@ final class InspectorPageTest {
         submit("Roll back");
         awaitText("aside", "it was no number");
 
-        click("Edit");
-        type("Value of discount", "7");
+        editDiscount("7");
         click("As a canary for a percentage");
         type("percent", "50");
         confirm("a smaller step");
@@ -336,11 +333,93 @@ final class InspectorPageTest {
     }
 
     @Test
+    void rolloutIsFollowedUntilItsOutcome(@TempDir Path directory) throws Exception {
+        ConfigPublisher publisher = clients.get(3).configPublisher("prices");
+        try (PriceService service = new PriceService(ensemble.backend(), publisher, directory)) {
+            openPrices();
+            awaitText("tbody", "3 of 3");
+            editDiscount("5");
+            beginRollout("0s", "a small step");
+            awaitText(".rollout", "running on shop-1, shop-2", "revision 2 was published");
+
+            click("Roll back");
+            beginRollout("1h", "the sale is over");
+            awaitText(".rollout", "running", "the sale is over", "running on shop-1");
+            assertThat(service.discounts()).containsExactly(3, 5, 5);
+            assertFits("CONFIG-rollout");
+            withdraw("not yet");
+            awaitText(".rollout", "revision 3 was withdrawn by an operator: not yet");
+
+            editDiscount("90");
+            beginRollout("1h", "the clearance sale");
+            awaitText(".rollout .reason", "withdrawn: shop-1 is unhealthy: the breaker 'payments' is open");
+            awaitText("tbody", "3 of 3");
+            assertThat(service.discounts()).containsExactly(5, 5, 5);
+            look("config-rollout", 1360, 800, "light");
+
+            publisher.rollOutAsync(
+                    ConfigUpdate.create().set("discount", "6").by("pipeline"),
+                    Rollout.inSteps("1").bake(Duration.ofHours(1)));
+            awaitText("aside", "for shop-1 · pipeline");
+            assertThat(browser.findElement(By.tagName("aside")).getText()).doesNotContain("Promote");
+        }
+    }
+
+    private void editDiscount(String value) {
+        click("Edit");
+        type("Value of discount", value);
+    }
+
+    private void beginRollout(String bake, String reason) throws IOException {
+        click("In steps");
+        type("steps", "1,50%");
+        type("bake", bake);
+        confirm(reason);
+        click("Check");
+        awaitText(".answers", "3 of 3 instances accept it");
+        assertFits("CONFIG-steps");
+        click("Begin the rollout");
+        awaitText("main", "Done: began a rollout");
+    }
+
+    private void withdraw(String reason) {
+        click("Withdraw");
+        confirm(reason);
+        field("confirmed").sendKeys(Keys.ENTER);
+    }
+
+    @Test
+    void instancesOfOneNameAreToldApart() throws Exception {
+        ConfigPublisher publisher = clients.get(3).configPublisher("prices");
+        publisher.publish(ConfigUpdate.create().set("limit", "5"));
+        for (int i = 0; i < 2; i++) {
+            Quorate client = Quorate.builder().ownerName("pid-1").open(ensemble.backend());
+            clients.add(client);
+            ConfigWatcher.builder("prices", new RestartingCodec(Map.of("limit", "5")))
+                    .healthCheck(() -> List.of("the pool is empty"))
+                    .start(client);
+        }
+        openPrices();
+        awaitText("tbody", "2 of 2");
+        SessionId second = publisher.status().instances().get(1).session();
+        click("Edit");
+        type("Value of limit", "6");
+        click("As a canary for chosen instances");
+        click("pid-1 (" + second + ")");
+        confirm("a greater limit");
+        click("Check");
+        awaitText(".answers", "1 of 1 instances accept it", "needs a restart for limit");
+        submit("Publish");
+
+        awaitText("aside", "for pid-1 (" + second + ")", "only a restart applies limit", "the pool is empty");
+        assertFits("CONFIG-restart");
+    }
+
+    @Test
     void editOfADocumentSurvivesRefreshesAndAnotherPublish() throws Exception {
         ConfigPublisher publisher = clients.get(3).configPublisher("prices");
         publisher.publish(ConfigUpdate.document("{\n\"limit\": 1\n}"));
         ConfigWatcher.builder("prices", Jackson3Codec.of(JsonMapper.shared(), Shop.class))
-                .singleEntry(true)
                 .start(clients.get(0))
                 .await(WAIT_LIMIT);
         openPrices();

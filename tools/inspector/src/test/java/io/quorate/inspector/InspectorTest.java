@@ -495,7 +495,10 @@ final class InspectorTest {
             Actions actions = new Actions(
                     client,
                     stateCache,
-                    new ConfigEditor(client, InspectorOptions.builder().build()));
+                    new ConfigEditor(
+                            client,
+                            stateCache.rollouts,
+                            InspectorOptions.builder().build()));
             for (String action : List.of("run", "pause", "open")) {
                 assertThatThrownBy(() -> actions.act(Map.of(
                                 "action", action, "name", "report", "reason", "it is late", "confirmed", "report")))

@@ -13,8 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** Three instances of two releases that watch one configuration. Only shop-3 is new, and only shop-2 has a file. */
+/**
+ * Three instances of two releases that watch one configuration. Only shop-3 is new, and only shop-2 has a file. A
+ * discount above 50 passes the check, and then makes an instance unhealthy.
+ */
 final class PriceService implements AutoCloseable {
 
     static final String SECRET = "correct-horse-battery";
@@ -50,8 +54,11 @@ final class PriceService implements AutoCloseable {
             ConfigWatcher.Builder<?> builder = number == 3
                     ? ConfigWatcher.builder("prices", NewPrices.class)
                     : ConfigWatcher.builder("prices", OldPrices.class);
+            AtomicInteger discount = new AtomicInteger();
+            builder.healthCheck(() -> discount.get() > 50 ? List.of("the breaker 'payments' is open") : List.of());
             ConfigWatcher<?> watcher =
                     (number == 2 ? builder.lastGoodFile(directory.resolve("prices")) : builder).start(client);
+            watcher.onChange(change -> discount.set(discount(change.after().value())));
             instances.put(number, new Instance(client, watcher));
             watcher.await(Duration.ofMinutes(1));
         }
@@ -61,10 +68,14 @@ final class PriceService implements AutoCloseable {
     List<Integer> discounts() throws InterruptedException {
         List<Integer> discounts = new ArrayList<>();
         for (Instance instance : instances.values()) {
-            Object value = instance.watcher().await(Duration.ofMinutes(1)).value();
-            discounts.add(value instanceof NewPrices prices ? prices.discount() : ((OldPrices) value).discount());
+            discounts.add(
+                    discount(instance.watcher().await(Duration.ofMinutes(1)).value()));
         }
         return discounts;
+    }
+
+    private static int discount(Object value) {
+        return value instanceof NewPrices prices ? prices.discount() : ((OldPrices) value).discount();
     }
 
     @Override

@@ -4,8 +4,8 @@ import io.quorate.mutation.testing.Mutation;
 import java.util.List;
 
 /**
- * Mistakes in leases, locks, leaders and sessions. Some schedule must detect each. PIT mutates the other recipes, so
- * add none of them here.
+ * Mistakes in leases, locks, leaders and sessions, and in the races between publishers of a configuration. Some
+ * schedule must detect each. PIT mutates the other recipes, so add none of them here.
  */
 public enum RecipeBug {
 
@@ -165,7 +165,34 @@ public enum RecipeBug {
     WATCHER_ENDS_WITH_ITS_SESSION(
             Source.FEED,
             "if (session.state().isTerminal()) { connect(); } else {",
-            "if (session.state().isTerminal()) { } else {");
+            "if (session.state().isTerminal()) { } else {"),
+
+    // ---- configurations
+
+    /** A commit replaces the head although another publisher has changed it. */
+    HEAD_IS_NOT_GUARDED(
+            Source.CONFIG_STORE, "commit.update(head, next.format())", "commit.update(head.key(), next.format())"),
+    /** A cancelled call continues. */
+    END_OF_A_CALL_IS_IGNORED(Source.PUBLISHER_CALL, "ended.complete(true);", ""),
+    /** An update is published although its caller learns that it was refused. */
+    REFUSED_UPDATE_IS_WRITTEN(
+            Source.PUBLISH,
+            "throw new ConfigRefusedException(check);",
+            "return write(answers, Optional.of(check))"
+                    + ".thenApply(done -> { throw new ConfigRefusedException(check); });"),
+    /** Any update replaces a canary. */
+    PUBLISH_PASSES_A_CANARY(Source.PUBLISH, "canary -> !mayEndIt", "canary -> false"),
+    /** The next revision gets the number of a withdrawn canary. */
+    WITHDRAWN_NUMBER_IS_REUSED(
+            Source.HEAD,
+            "new Head(last, history, limit, Optional.empty(),",
+            "new Head(published(), history, limit, Optional.empty(),"),
+    /** All instances run a canary. */
+    CANARY_REACHES_ALL(Source.LOADER, "canary -> canary.instances()", "canary -> true || canary.instances()"),
+    /** A rollout continues although a health check has failed. */
+    FAILED_HEALTH_CHECK_PASSES(Source.HEALTH, "if (problems.isEmpty()) {", "if (true) {"),
+    /** A rollout that is cancelled before its first step leaves its entry. */
+    CANCELLED_ROLLOUT_STAYS(Source.ROLLOUT, ".copy();", ";");
 
     /** The sources, each as its module and its path below the package {@code io.quorate}. */
     private static final class Source {
@@ -185,6 +212,13 @@ public enum RecipeBug {
         static final String REJOINING = "recipes/recipe/PersistentTicket.java";
         static final String TICKETS = "recipes/recipe/OrderedTickets.java";
         static final String FEED = "recipes/recipe/PersistentWatch.java";
+        static final String CONFIG_STORE = "recipes/config/ConfigStore.java";
+        static final String PUBLISHER_CALL = "recipes/config/PublisherCall.java";
+        static final String PUBLISH = "recipes/config/Publish.java";
+        static final String HEAD = "recipes/config/Head.java";
+        static final String LOADER = "recipes/config/RevisionLoader.java";
+        static final String HEALTH = "recipes/config/HealthProbe.java";
+        static final String ROLLOUT = "recipes/config/RolloutRun.java";
         static final String SESSION_CORE = "backend-embedded/embedded/session/SessionCore.java";
         static final String DELIVERIES = "backend-embedded/embedded/session/WatchDeliveries.java";
     }
@@ -203,6 +237,9 @@ public enum RecipeBug {
 
     /** Returns the only workload that a search needs to run, or an empty string for all. */
     public String workload() {
+        if (mutation.file().contains("/config/")) {
+            return "Config";
+        }
         return mutation.file().contains("/leader/") ? "Leader" : "";
     }
 }

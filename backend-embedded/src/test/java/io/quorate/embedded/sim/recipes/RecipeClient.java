@@ -100,6 +100,11 @@ final class RecipeClient implements ClientProcess.Resident {
         }
 
         @Override
+        public String address() {
+            return backend.address();
+        }
+
+        @Override
         public CompletableFuture<BackendView> describe() {
             return backend.describe();
         }

@@ -61,6 +61,13 @@ public final class RecipeRun {
         return application.injected();
     }
 
+    /** Returns the {@linkplain Workload#sightings situations} so far. */
+    public List<String> sightings() {
+        return workloads.stream()
+                .flatMap(workload -> workload.sightings().stream())
+                .toList();
+    }
+
     /** Sets a receiver for the trace, which gets one line for each event. */
     public RecipeRun trace(Consumer<String> tracer) {
         engine.trace(tracer);
@@ -75,6 +82,8 @@ public final class RecipeRun {
             application.begin();
             // A deployment or an outage takes longer than the other faults.
             long limit = application.isFaulty() ? 2 * eventLimit : eventLimit;
+            // The time limits of a workload assume its own length: longer faults leave a longer backlog.
+            limit *= workloads.stream().mapToInt(Workload::lengthFactor).min().orElseThrow();
             while (engine.events() < limit) {
                 step();
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.support.Seeds;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,32 @@ class RecipeSimulationTest {
                         .isNull());
     }
 
+    /** Only one of eleven schedules has a configuration, so the test above runs too few of them. */
+    @Test
+    void publishersOfAConfigurationLoseNoChange() {
+        Set<String> missing = new HashSet<>(List.of(
+                "PUBLISH CONFIRMED",
+                "PUBLISH CANCELLED",
+                "PUBLISH FAILED",
+                "ROLLBACK CONFIRMED",
+                "CANARY CONFIRMED",
+                "PROMOTE CONFIRMED",
+                "WITHDRAW CONFIRMED",
+                "ROLLOUT CONFIRMED",
+                "ROLLOUT CANCELLED",
+                "harmful ROLLOUT WITHDRAWN"));
+        Seeds.until(missing::isEmpty, 440).forEach(seed -> {
+            RecipeRun run = new RecipeRun(seed);
+            if (run.hasWorkload("Config")) {
+                assertThat(run.run(RecipeRun.EVENTS).failure())
+                        .as("seed %s", seed)
+                        .isNull();
+                run.sightings().forEach(missing::remove);
+            }
+        });
+        assertThat(missing).isEmpty();
+    }
+
     /** Seeds that once revealed a mistake in a recipe, in the engine, or in the simulation. */
     @ParameterizedTest
     @ValueSource(
@@ -29,6 +56,8 @@ class RecipeSimulationTest {
                 69,
                 148,
                 758,
+                6975,
+                20058,
                 36817,
                 76481,
                 84803,

@@ -1,5 +1,7 @@
 package io.quorate.embedded.sim.recipes;
 
+import java.util.Set;
+
 /** The users of a recipe, and the conditions that must hold. */
 interface Workload {
 
@@ -20,6 +22,16 @@ interface Workload {
 
     /** Checks the conditions that apply after all clients are closed. */
     default void checkEnd() {}
+
+    /** Returns the factor by which a schedule is longer, because each action of a user takes many events. */
+    default int lengthFactor() {
+        return 1;
+    }
+
+    /** Returns the situations that have occurred, so that a test can show that the schedules reach them. */
+    default Set<String> sightings() {
+        return Set.of();
+    }
 
     /** Returns the further time in microseconds that work from the time of the faults may take. */
     default long backlogMicros() {

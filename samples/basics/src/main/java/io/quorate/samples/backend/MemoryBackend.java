@@ -36,6 +36,11 @@ public class MemoryBackend extends ExchangeBackend {
     }
 
     @Override
+    public String address() {
+        return "memory";
+    }
+
+    @Override
     public CompletableFuture<BackendView> describe() {
         OptionalInt sessions = OptionalInt.of(store.usage().sessions());
         BackendView.Member only = new BackendView.Member(

@@ -8,6 +8,8 @@ import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Rollout;
+import io.quorate.spring.ConfigHealthCheck;
 import io.quorate.support.Gate;
 import java.time.Duration;
 import org.apache.curator.test.TestingServer;
@@ -81,7 +83,10 @@ final class SpringCloudTest {
         assertThatThrownBy(() -> prices.publish(update.set("odrer", "12"))).hasMessageContaining("odrer: unknown key");
         assertThatThrownBy(() -> prices.publish(update.set("order", "0"))).hasMessageContaining("must cost something");
 
-        prices.publish(update.set("order", "12"));
+        assertThat(one.getBean(ConfigHealthCheck.class).problems()).isEmpty();
+        prices.rollOut(
+                update.set("order", "12"),
+                Rollout.inSteps("1").bake(Duration.ZERO).applyWithin(LIMIT));
 
         await().atMost(LIMIT).until(() -> other.getBean(Prices.class).getOrder() == 12);
     }

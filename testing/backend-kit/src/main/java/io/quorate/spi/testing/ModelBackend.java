@@ -123,6 +123,11 @@ public final class ModelBackend implements Backend {
     }
 
     @Override
+    public String address() {
+        return "model";
+    }
+
+    @Override
     public CompletableFuture<BackendView> describe() {
         time.checkThread();
         CompletableFuture<BackendView> view = new CompletableFuture<>();

@@ -53,6 +53,14 @@ interface SessionContract extends ContractWorld {
         assertThat(session.state()).isEqualTo(SessionState.CONNECTED);
     }
 
+    /** A restarted process has a new client, and must accept the last good file of the old one. */
+    @Test
+    default void clientsOfOneServiceHaveOneAddress() {
+        String beforeAnySession = fixture().newBackend().address();
+        open();
+        assertThat(fixture().backend().address()).isNotEmpty().isEqualTo(beforeAnySession);
+    }
+
     @Test
     @Guarantee(10)
     default void sessionsHaveDifferentIdentities() {

@@ -70,7 +70,11 @@ public final class VirtualClient {
                 VirtualEnsemble.CONNECTION_TIMEOUT,
                 HEAP);
         this.backend = new Remembering(new EmbeddedBackend(
-                frontEnd, () -> new BackendView("virtual", true, List.of()), CompletableFuture::new, client -> {}));
+                frontEnd,
+                "virtual",
+                () -> new BackendView("virtual", true, List.of()),
+                CompletableFuture::new,
+                client -> {}));
         this.callbacks = eventLoops.open("callbacks of " + name);
     }
 
@@ -123,6 +127,11 @@ public final class VirtualClient {
         @Override
         public Capabilities capabilities() {
             return real.capabilities();
+        }
+
+        @Override
+        public String address() {
+            return real.address();
         }
 
         @Override

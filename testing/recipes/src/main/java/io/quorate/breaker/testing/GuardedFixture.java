@@ -104,6 +104,11 @@ public final class GuardedFixture {
         }
 
         @Override
+        public String address() {
+            return backend.address();
+        }
+
+        @Override
         public CompletableFuture<BackendView> describe() {
             return backend.describe();
         }

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
-import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
+import io.quorate.TooLargeException;
 import io.quorate.Watcher;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
@@ -19,8 +19,6 @@ import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.DefaultValue;
-import io.quorate.spi.Listing;
-import io.quorate.spi.Read;
 import io.quorate.spi.testing.FaultKind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,8 +57,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
 
     private static ConfigWatcher.Builder<String> documentWatcher() {
         return ConfigWatcher.builder(
-                        NAME, entries -> entries.text(ConfigEntries.DOCUMENT).orElseThrow())
-                .singleEntry(true);
+                NAME, entries -> entries.text(ConfigEntries.DOCUMENT).orElseThrow());
     }
 
     /** Returns how many publishes the long tests make. */
@@ -85,33 +82,20 @@ public abstract class ConfigContract extends ConfigFaultContract {
     }
 
     @Test
-    void readersSeeAPublishBeyondOneCommitAsAWhole() {
-        List<Reader> readers = IntStream.range(0, 3)
-                .mapToObj(i -> new Reader(open("reader-" + i)))
-                .toList();
+    void revisionMayFillOneValueOfTheBackend() {
         Quorate client = open("publisher");
         ConfigPublisher publisher = client.configPublisher(NAME);
-        List<Integer> committed = new ArrayList<>();
-        for (int i = 1; i <= 6; i++) {
-            await(publisher.publishAsync(uniform(400, i).force()));
-            committed.add(i);
-        }
-        ConfigPublisher.Publication small = await(publisher.publishAsync(ConfigUpdate.replaceAll(entries(3, 7))));
-        committed.add(7);
+        ConfigWatcher<String> watcher = documentWatcher().start(open("reader"));
+        eventually(() -> status(publisher).instances().size() == 1, "the instance checks updates");
+        int limit = session(client).capabilities().maxValueBytes();
+        String largest = "x".repeat(limit - 100);
 
-        readers.forEach(reader -> reader.sees(committed));
-        assertThat(await(publisher.currentAsync()).revision()).isEqualTo(small.revision());
-        List<ConfigPublisher.Publication> history = await(publisher.historyAsync());
-        assertThat(history).hasSize(7);
-        ConfigPublisher.Difference difference = await(
-                publisher.diffAsync(history.get(3).revision(), history.get(2).revision()));
-        assertThat(difference.modified()).hasSize(400);
-        await(publisher.rollbackToAsync(history.get(5).revision(), "ana"));
-        committed.add(2);
-        readers.forEach(reader -> reader.sees(committed));
-        assertThat(await(publisher.currentAsync()).entries()).isEqualTo(entries(400, 2));
-        eventually(() -> childrenOf(client, ROOT).size() == 1, "only the current slot is left");
-        assertThat(childrenOf(client, Key.of("/config-staging/shop~/orders"))).isEmpty();
+        publish(client, ConfigUpdate.document(largest));
+
+        assertThat(first(watcher).value()).isEqualTo(largest);
+        assertThatThrownBy(() -> publish(client, ConfigUpdate.create().set("more", "x".repeat(100))))
+                .isInstanceOf(TooLargeException.class)
+                .hasMessageContaining("configuration 'shop/orders': at most " + limit);
     }
 
     @Test
@@ -126,7 +110,6 @@ public abstract class ConfigContract extends ConfigFaultContract {
         assertThat(snapshot.value()).isEqualTo(new Limits(1, 5, Duration.ofSeconds(30)));
         assertThat(snapshot.revision()).isEqualTo(published.revision());
         assertThat(snapshot.origin()).isEqualTo(ConfigSnapshot.Origin.BACKEND);
-        assertThat(snapshot.overriddenKeys()).isEmpty();
     }
 
     @Test
@@ -215,18 +198,15 @@ public abstract class ConfigContract extends ConfigFaultContract {
     }
 
     @Test
-    void deletedConfigurationCanBePublishedAgain() {
+    void numbersContinueAfterTheHeadWasDeletedByHand() {
         fixture().require(FaultKind.DELETE_RAW);
         Quorate client = open("a");
         publish(client, limits(1, 5));
         publish(client, limits(1, 6));
+
         fixture().deleteRaw(ROOT);
 
-        publish(client, limits(1, 7));
-
-        assertThat(await(client.configPublisher(NAME).historyAsync()))
-                .extracting(ConfigPublisher.Publication::number)
-                .containsExactly(3L, 2L, 1L);
+        assertThat(publish(client, limits(1, 7)).revision()).isEqualTo(3);
     }
 
     @Test
@@ -374,11 +354,11 @@ public abstract class ConfigContract extends ConfigFaultContract {
         ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
         ConfigSnapshot<Limits> good = first(watcher);
 
-        await(session(a)
-                .commit(Commit.builder()
-                        .delete(ROOT.child("min"))
-                        .delete(ROOT.child("max"))
-                        .build()));
+        ConfigPublisher publisher = a.configPublisher(NAME);
+        eventually(() -> status(publisher).instances().size() == 1, "its status is published");
+
+        assertThatThrownBy(() -> await(publisher.deleteAsync(false))).hasMessageContaining("is in use by [a]");
+        await(publisher.deleteAsync(true));
 
         eventually(() -> watcher.rejection().isPresent(), "it is refused");
         assertThat(watcher.current()).isEqualTo(good);
@@ -386,36 +366,35 @@ public abstract class ConfigContract extends ConfigFaultContract {
                 .singleElement()
                 .asString()
                 .contains("deleted");
+        assertThat(publish(a, limits(1, 6)).revision()).isEqualTo(good.revision());
+        eventually(() -> watcher.current().value().max() == 6, "another revision with the same number arrives");
     }
 
     @Test
     void treeOfAnotherToolIsWatchedAndPublishedTo() {
         Quorate a = open("a");
-        await(session(a)
-                .commit(Commit.builder()
-                        .create(ROOT.child("min"), Bytes.utf8("1"))
-                        .create(ROOT.child("max"), Bytes.utf8("5"))
-                        .build()));
+        await(a.commitAsync(Commit.builder()
+                .create(ROOT.child("min"), Bytes.utf8("1"))
+                .create(ROOT.child("max"), Bytes.utf8("5"))
+                .create(ROOT.child("timeout"), Bytes.utf8("1s"))
+                .build()));
         ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
-        ConfigSnapshot<Limits> first = first(watcher);
-        assertThat(first.value().max()).isEqualTo(5);
+        assertThat(first(watcher).value()).isEqualTo(new Limits(1, 5, Duration.ofSeconds(1)));
 
-        publish(a, ConfigUpdate.create().set("max", "6").on(first.revision()));
-        eventually(() -> watcher.current().value().max() == 6, "the publish arrives");
-        await(session(a)
-                .commit(Commit.builder()
-                        .update(ROOT.child("max"), Bytes.utf8("7"))
-                        .build()));
-        eventually(() -> watcher.current().value().max() == 7, "a change by hand arrives");
-        await(session(a)
-                .commit(Commit.builder()
-                        .create(ROOT.child("timeout"), Bytes.utf8("1s"))
-                        .build()));
-        await(session(a).commit(Commit.builder().delete(ROOT.child("timeout")).build()));
+        await(a.commitAsync(Commit.builder()
+                .update(ROOT.child("max"), Bytes.utf8("7"))
+                .delete(ROOT.child("timeout"))
+                .build()));
         eventually(
-                () -> watcher.current().revision() > first.revision()
-                        && watcher.current().value().timeout().equals(Duration.ofSeconds(30)),
-                "a deletion by hand arrives");
+                () -> watcher.current().value().equals(new Limits(1, 7, Duration.ofSeconds(30))),
+                "a change by hand arrives");
+
+        publish(a, ConfigUpdate.create().set("min", "2").on(0));
+        eventually(() -> watcher.current().revision() == 1, "the publish arrives");
+        assertThat(watcher.current().value()).isEqualTo(new Limits(2, 7, Duration.ofSeconds(30)));
+
+        publish(a, ConfigUpdate.rollbackTo(0));
+        eventually(() -> watcher.current().value().min() == 1, "the tree is still there to return to");
     }
 
     @Test
@@ -435,7 +414,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
     }
 
     @Test
-    void singleEntryIsADocument() {
+    void valueOfAPlainRootIsADocument() {
         Quorate a = open("a");
         await(session(a)
                 .commit(Commit.builder().create(ROOT, Bytes.utf8("hello")).build()));
@@ -572,11 +551,6 @@ public abstract class ConfigContract extends ConfigFaultContract {
             }
         }
         return found == part.size();
-    }
-
-    private List<Key> childrenOf(Quorate client, Key key) {
-        return await(session(client).list(key, Listing.Content.KEYS, Read.LATEST))
-                .keys();
     }
 
     private static String unavailable(ConfigWatcher<?> watcher) {

@@ -101,7 +101,7 @@ abstract class ConfigFaultContract extends ConfigFileContract {
 
         eventually(() -> received.size() == 3, "each change arrives once");
         assertThat(received).containsExactly(5, 6, 7);
-        eventually(() -> recipeWatches() == 2, "one watch is left for the entries, and one for candidates");
+        eventually(() -> recipeWatches() == 2, "one watch is left for the tree, and one for the ticket");
     }
 
     @Test

@@ -4,24 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.config.ConfigSnapshot;
-import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
-import io.quorate.config.DefaultValue;
 import io.quorate.spi.testing.FaultKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Contract of the last good file and the override file. Part of {@link ConfigContract}. */
+/** Contract of the last good file. Part of {@link ConfigContract}. */
 abstract class ConfigFileContract extends ConfigRolloutContract {
 
     @TempDir
@@ -104,83 +100,6 @@ abstract class ConfigFileContract extends ConfigRolloutContract {
                 first(limitsWatcher().lastGoodFile(file).start(openLazily("late")));
 
         assertThat(fromFile.value().min()).isEqualTo(1);
-        fixture().startService();
-    }
-
-    /** Replaces a file in one step, so that the watcher never reads half of it. */
-    private void replace(Path file, String text) throws IOException {
-        Path written = Files.writeString(directory.resolve("written"), text);
-        Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    @Test
-    void overrideFileOverridesSingleKeysWhileItExists() throws IOException {
-        Path file = directory.resolve("override.properties");
-        Quorate a = open("a");
-        publish(a, limits(1, 5));
-        ConfigWatcher<Limits> watcher = limitsWatcher()
-                .overrideFile(file)
-                .overridePollInterval(Duration.ofMillis(50))
-                .start(a);
-        first(watcher);
-
-        replace(file, "max = 8\n");
-        eventually(() -> watcher.current().value().max() == 8, "the override is in force");
-        assertThat(watcher.current().origin()).isEqualTo(ConfigSnapshot.Origin.OVERRIDE_FILE);
-        assertThat(watcher.current().overriddenKeys()).containsExactly("max");
-        publish(a, limits(2, 5));
-        eventually(() -> watcher.current().value().min() == 2, "the other keys follow the backend");
-        assertThat(watcher.current().value().max()).isEqualTo(8);
-        replace(file, "max = eight\n");
-        eventually(() -> watcher.rejection().isPresent(), "a bad override is refused");
-        assertThat(watcher.current().value().max()).isEqualTo(8);
-        Files.delete(file);
-        eventually(() -> watcher.current().value().max() == 5, "without the file the backend counts");
-        assertThat(watcher.current().origin()).isEqualTo(ConfigSnapshot.Origin.BACKEND);
-        assertThat(watcher.rejection()).isEmpty();
-    }
-
-    @Test
-    void overrideInAnotherSpellingWinsToo() throws IOException {
-        record Wait(@DefaultValue("1s") Duration maxWait, Map<String, Integer> hosts) {}
-
-        Path file = directory.resolve("override.properties");
-        Quorate a = open("a");
-        publish(a, ConfigUpdate.create().set("maxWait", "2s").set("hosts/a-b", "1"));
-        ConfigWatcher<Wait> watcher = ConfigWatcher.builder(NAME, Wait.class)
-                .overrideFile(file)
-                .overridePollInterval(Duration.ofMillis(50))
-                .start(a);
-        first(watcher);
-
-        replace(file, "max-wait = 3s\nhosts.aB = 2\n");
-        eventually(() -> watcher.current().value().maxWait().toSeconds() == 3, "the override is in force");
-        assertThat(watcher.current().value().hosts()).isEqualTo(Map.of("a-b", 1, "aB", 2));
-        assertThat(watcher.current().overriddenKeys()).containsExactlyInAnyOrder("maxWait", "hosts/aB");
-        replace(file, "max-wait = 4s\nmaxWait = 5s\n");
-        eventually(() -> watcher.rejection().isPresent(), "two spellings are refused");
-        assertThat(watcher.rejection().orElseThrow().reasons())
-                .containsExactly("maxWait: occurs twice, as 'max-wait' and as 'maxWait'; remove one");
-        replace(file, "maxWait = 4s\nmaxWait = 5s\n");
-        eventually(
-                () -> watcher.rejection().stream()
-                        .anyMatch(it -> it.reasons().get(0).contains("maxWait is there twice")),
-                "two equal keys are refused");
-        assertThat(watcher.current().value().maxWait()).hasSeconds(3);
-    }
-
-    @Test
-    void overrideFileAloneIsEnoughWithoutTheBackend() throws IOException {
-        fixture().require(FaultKind.STOP_SERVICE);
-        Path file = directory.resolve("override.properties");
-        Files.writeString(file, "min=3\nmax=4\n");
-        fixture().stopService();
-
-        ConfigSnapshot<Limits> snapshot =
-                first(limitsWatcher().overrideFile(file).start(openLazily("late")));
-
-        assertThat(snapshot.value().min()).isEqualTo(3);
-        assertThat(snapshot.origin()).isEqualTo(ConfigSnapshot.Origin.OVERRIDE_FILE);
         fixture().startService();
     }
 

@@ -7,17 +7,19 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
+import io.quorate.InvalidKeyException;
 import io.quorate.Quorate;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.InvalidConfigException;
+import io.quorate.spi.Listing;
+import io.quorate.spi.Read;
 import io.quorate.spi.testing.FaultKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -56,35 +58,6 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
         assertThat(won).isEqualTo(1);
     }
 
-    /** A publish that does not fit into one commit takes another way, so that there are three kinds of pairs. */
-    @Test
-    void firstPublishesOfTwoInstancesAtOnceBothHappen() {
-        Quorate a = open("a");
-        Quorate b = open("b");
-        int[][] sizes = {{1, 1}, {1, 300}, {300, 300}};
-        for (int i = 0; i < sizes.length; i++) {
-            String name = "first-" + i;
-            ConfigPublisher publisher = b.configPublisher(name);
-            CompletableFuture<ConfigPublisher.Publication> one =
-                    a.configPublisher(name).publishAsync(ConfigUpdate.create().setAll(numbered("a", sizes[i][0])));
-            CompletableFuture<ConfigPublisher.Publication> other =
-                    publisher.publishAsync(ConfigUpdate.create().setAll(numbered("b", sizes[i][1])));
-
-            assertThat(Set.of(await(one).number(), await(other).number())).containsExactlyInAnyOrder(1L, 2L);
-            Map<String, String> both = new TreeMap<>(numbered("a", sizes[i][0]));
-            both.putAll(numbered("b", sizes[i][1]));
-            assertThat(await(publisher.currentAsync()).entries()).isEqualTo(ConfigEntries.ofText(both));
-        }
-    }
-
-    private static Map<String, String> numbered(String prefix, int keys) {
-        Map<String, String> values = new TreeMap<>();
-        for (int i = 0; i < keys; i++) {
-            values.put(prefix + i, "" + i);
-        }
-        return values;
-    }
-
     @Test
     void publishersOfDifferentKeysAllSucceed() {
         List<CompletableFuture<ConfigPublisher.Publication>> attempts = new ArrayList<>();
@@ -98,25 +71,25 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
         ConfigPublisher publisher = open("reader").configPublisher(NAME);
         assertThat(await(publisher.currentAsync()).entries().size()).isEqualTo(6);
         assertThat(await(publisher.historyAsync()))
-                .extracting(ConfigPublisher.Publication::number)
+                .extracting(ConfigPublisher.Revision::revision)
                 .containsExactly(6L, 5L, 4L, 3L, 2L, 1L);
     }
 
     @Test
     void historyIsBoundedAndNamesTheAuthors() {
         ConfigPublisher publisher = open("a").configPublisher(NAME);
-        for (int i = 1; i <= ConfigUpdate.HISTORY_LIMIT + 3; i++) {
+        for (int i = 1; i <= ConfigUpdate.DEFAULT_HISTORY + 3; i++) {
             await(publisher.publishAsync(limits(1, i).by("ana").because("try\n" + i)));
         }
 
-        List<ConfigPublisher.Publication> history = await(publisher.historyAsync());
+        List<ConfigPublisher.Revision> history = await(publisher.historyAsync());
 
-        assertThat(history).hasSize(ConfigUpdate.HISTORY_LIMIT);
-        assertThat(history.get(0).comment()).isEqualTo("try\n" + (ConfigUpdate.HISTORY_LIMIT + 3));
+        assertThat(history).hasSize(ConfigUpdate.DEFAULT_HISTORY);
+        assertThat(history.get(0).comment()).isEqualTo("try\n" + (ConfigUpdate.DEFAULT_HISTORY + 3));
         assertThat(history)
                 .allSatisfy(publication -> assertThat(publication.author()).isEqualTo("ana"));
         assertThat(history)
-                .extracting(ConfigPublisher.Publication::revision)
+                .extracting(ConfigPublisher.Revision::revision)
                 .isSortedAccordingTo((x, y) -> Long.compare(y, x));
     }
 
@@ -128,18 +101,13 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
         ConfigEntries content = await(publisher.currentAsync()).entries();
         await(publisher.publishAsync(
                 ConfigUpdate.create().set("max", "50").set("extra/deep", "x").remove("min")));
-        // By hand, without a publish.
-        await(session(a)
-                .commit(Commit.builder()
-                        .create(ROOT.child("by-hand"), Bytes.utf8("x"))
-                        .build()));
 
         ConfigPublisher.Publication back = await(publisher.rollbackToAsync(good, "ana"));
 
         assertThat(back.revision()).isGreaterThan(good);
-        assertThat(back.comment()).contains("revision " + good);
+        assertThat(await(publisher.historyAsync()).get(0).comment()).contains("revision " + good);
         assertThat(await(publisher.currentAsync()).entries()).isEqualTo(content);
-        assertThatThrownBy(() -> await(publisher.rollbackToAsync(good - 1, "ana")))
+        assertThatThrownBy(() -> await(publisher.rollbackToAsync(good + 5, "ana")))
                 .isInstanceOf(InvalidConfigException.class)
                 .hasMessageContaining("not kept")
                 .hasMessageContaining(Long.toString(good));
@@ -166,21 +134,50 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
     }
 
     @Test
-    void keyMayBeAValueAndTheParentOfOthersInTurn() {
-        ConfigPublisher publisher = open("a").configPublisher(NAME);
-        List<Map<String, String>> contents = List.of(
-                Map.of("a", "1", "a/b", "2"),
-                Map.of("a/b", "2"),
-                Map.of("a/b/c", "3", "a", "1"),
-                Map.of("a", "1"),
-                Map.of("a/b", "2", "a.b", "sibling"),
-                Map.of("x", "1"),
-                Map.of("a", "1", "a/b/c", "3"));
-        for (Map<String, String> content : contents) {
-            ConfigEntries entries = ConfigEntries.ofText(content);
-            await(publisher.publishAsync(ConfigUpdate.replaceAll(entries)));
-            assertThat(await(publisher.currentAsync()).entries()).isEqualTo(entries);
-        }
+    void replacementByEqualEntriesChangesNothing() {
+        Quorate a = open("a");
+        ConfigEntries entries = ConfigEntries.ofText(Map.of("a", "1", "a/b", "2", "hosts[https://example.org]", "3"));
+        publish(a, ConfigUpdate.create().set("other", "0"));
+
+        assertThat(publish(a, ConfigUpdate.replaceAll(entries)).isChange()).isTrue();
+        assertThat(publish(a, ConfigUpdate.replaceAll(entries)))
+                .isEqualTo(new ConfigPublisher.Publication(2, false, Optional.empty()));
+        assertThat(await(a.configPublisher(NAME).currentAsync())).isEqualTo(new ConfigPublisher.Content(2, entries));
+    }
+
+    @Test
+    void lengthOfTheHistoryHoldsForLaterPublishers() {
+        Quorate a = open("a");
+        publish(a, uniform(1, 1));
+        publish(a, uniform(1, 2));
+        publish(a, uniform(1, 3));
+
+        publish(a, uniform(1, 3).keepHistory(2));
+        publish(open("b"), uniform(1, 4));
+
+        assertThat(await(a.configPublisher(NAME).historyAsync()))
+                .extracting(ConfigPublisher.Revision::revision)
+                .containsExactly(4L, 3L);
+        assertThat(await(session(a).list(REVISIONS, Listing.Content.KEYS, Read.LATEST))
+                        .keys())
+                .hasSize(2);
+    }
+
+    @Test
+    void deletionLeavesNoEntry() {
+        Quorate a = open("a");
+        ConfigPublisher publisher = a.configPublisher(NAME);
+        await(a.commitAsync(Commit.builder()
+                .create(ROOT.resolve("old/tree"), Bytes.utf8("1"))
+                .build()));
+        publish(a, limits(1, 5));
+        publish(a, limits(1, 6));
+
+        assertThat(await(publisher.deleteAsync(false))).isTrue();
+
+        assertThat(await(session(a).snapshot(ROOT)).entries()).isEmpty();
+        assertThat(await(session(a).snapshot(REVISIONS)).entries()).isEmpty();
+        assertThat(await(publisher.deleteAsync(false))).isFalse();
     }
 
     @Test
@@ -218,7 +215,7 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
         // An earlier request would be published before this one.
         ConfigPublisher.Publication last = await(publisher.publishAsync(uniform(1, 4)));
         assertThat(await(publisher.historyAsync()))
-                .extracting(ConfigPublisher.Publication::revision)
+                .extracting(ConfigPublisher.Revision::revision)
                 .containsExactly(last.revision(), second.revision(), first.revision());
     }
 
@@ -226,15 +223,11 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
     void badKeyIsRefusedBeforeAnythingIsPublished() {
         ConfigPublisher publisher = open("a").configPublisher(NAME);
 
-        assertThatThrownBy(
-                        () -> await(publisher.publishAsync(ConfigUpdate.create().set("a//b", "1"))))
-                .hasMessageContaining("empty");
-        assertThatThrownBy(
-                        () -> await(publisher.publishAsync(ConfigUpdate.create().set(".hidden", "1"))))
-                .hasMessageContaining("dot");
-        assertThatThrownBy(() -> await(publisher.publishAsync(
-                        ConfigUpdate.create().set("ok", "1").set("big", Bytes.of(new byte[600 * 1024])))))
-                .hasMessageContaining("big");
+        for (String key : List.of("", "a\nb", "x".repeat(1025))) {
+            assertThatThrownBy(() -> publisher.publishAsync(limits(1, 5).set(key, "1")))
+                    .isInstanceOf(InvalidKeyException.class);
+        }
+
         assertThat(await(publisher.currentAsync()).revision()).isZero();
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.config.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.Key;
@@ -9,16 +10,18 @@ import io.quorate.config.ConfigCheck;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigRefusedException;
 import io.quorate.config.ConfigSnapshot;
-import io.quorate.config.ConfigSnapshot.Origin;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.DefaultValue;
+import io.quorate.config.Rollout;
+import io.quorate.config.RolloutWithdrawnException;
 import io.quorate.config.Secret;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -45,8 +48,8 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
         assertThat(await(operator.configPublisher(NAME).currentAsync()).revision())
                 .isEqualTo(good);
         eventually(
-                () -> children(operator, "/config-candidates") == 0 && children(operator, "/config-status") == 3,
-                "the candidate and the answers are gone");
+                () -> children(operator, "/config") == 1 && children(operator, "/config-status") == 3,
+                "the candidate is gone");
     }
 
     @Test
@@ -55,7 +58,7 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
         publish(operator, limits(1, 5));
         present("a");
         ConfigWatcher<NextLimits> accepting = next("b");
-        String large = "x".repeat(300_000);
+        String large = "x".repeat(200_000);
 
         ConfigCheck check = refused(
                 operator, limits(9, 5).set("pin", large).set("later", large).forLaterRelease("later"));
@@ -91,7 +94,6 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
         ConfigWatcher<Limits> watcher = present("a");
 
         assertThat(watcher.current().revision()).isEqualTo(good);
-        assertThat(watcher.current().origin()).isEqualTo(Origin.HISTORY);
         String behind = "0 of 1 instances run revision " + bad + "; a kept " + good + ": min is above max";
         eventually(() -> status(operator.configPublisher(NAME)).toString().equals(behind), "the status shows it");
     }
@@ -114,8 +116,39 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
         eventually(() -> status(publisher).upToDate().size() == 2, "both run it");
 
         assertThat(ofA).containsExactly(5, 7);
-        assertThat(ofB).containsExactly(5, 6, 5, 7, 7);
+        assertThat(ofB).containsExactly(5, 6, 5, 7);
         assertThat(await(publisher.withdrawCanaryAsync())).isFalse();
+    }
+
+    @Test
+    void rolloutEndsAtTheFirstUnhealthyInstance() {
+        Quorate operator = open("operator");
+        ConfigPublisher publisher = operator.configPublisher(NAME);
+        publish(operator, limits(1, 5));
+        List<Integer> ofA = maxima(unhealthyAt(13, "a"));
+        List<Integer> ofB = maxima(unhealthyAt(13, "b"));
+        Rollout plan = Rollout.inSteps("1,100%").bake(Duration.ofMillis(50));
+
+        assertThatThrownBy(() -> await(publisher.rollOutAsync(limits(1, 13), plan)))
+                .isInstanceOf(RolloutWithdrawnException.class)
+                .hasMessage("the rollout of revision 2 was withdrawn: a is unhealthy: no order succeeds");
+        assertThat(status(publisher)).hasToString("2 of 2 instances run revision 1");
+
+        assertThat(await(publisher.rollOutAsync(limits(1, 7), plan)).revision()).isEqualTo(3);
+        assertThat(status(publisher)).hasToString("2 of 2 instances run revision 3");
+        assertThat(ofA).containsExactly(5, 13, 5, 7);
+        assertThat(ofB).containsExactly(5, 7);
+    }
+
+    private ConfigWatcher<Limits> unhealthyAt(int max, String owner) {
+        CompletableFuture<ConfigWatcher<Limits>> self = new CompletableFuture<>();
+        self.complete(started(
+                owner,
+                limitsWatcher()
+                        .healthCheck(() -> self.join().current().value().max() == max
+                                ? List.of("no order succeeds")
+                                : List.of())));
+        return self.join();
     }
 
     private List<Integer> maxima(ConfigWatcher<Limits> watcher) {

@@ -18,6 +18,7 @@ abstract class OneConfigWorld extends RecipeContract {
 
     static final String NAME = "shop/orders";
     static final Key ROOT = Key.of("/config/shop~/orders");
+    static final Key REVISIONS = Key.of("/config-revisions/shop~/orders");
 
     /** A small configuration with a rule. */
     record Limits(int min, int max, @DefaultValue("30s") Duration timeout) {}

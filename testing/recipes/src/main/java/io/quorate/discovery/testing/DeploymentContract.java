@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
+import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.NoInstanceException;
@@ -365,7 +366,36 @@ abstract class DeploymentContract extends BalancerContract {
         assertThat(payments.call(Endpoint::toString)).isEqualTo("shop_payments_1:1");
     }
 
-    // ---- other releases, and user code
+    // ---- other environments and releases, and user code
+
+    @Tag("virtual-time")
+    @Test
+    void lastGoodFileOfAnotherBackendOrNamespaceIsRefused() {
+        fixture().require(FaultKind.STOP_SERVICE);
+        VirtualTime time = virtualTime();
+        Path file = directory.resolve("payments.last-good");
+        ServiceBalancer.Builder withFile =
+                ServiceBalancer.builder(NAME).lastGoodFile(file).fallbackDelay(AT_ONCE);
+        registration(17, AT_ONCE).start(open("a"));
+        Quorate earlier = open("caller");
+        withFile.start(earlier);
+        eventually(() -> contains(file, "port=17"), "the file has the instance");
+        await(earlier.closeAsync());
+        fixture().stopService();
+        Backend production = AlteredBackend.intercepting(
+                fixture().backend(), (target, method, arguments, call) -> method.equals("address") ? "b" : call.get());
+        List<Quorate> foreign = List.of(
+                options("b").openLazily(production),
+                options("c").namespace(Key.of("other")).openLazily(fixture().backend()));
+        List<ServiceBalancer> refusing = foreign.stream().map(withFile::start).toList();
+
+        listed(withFile.start(openLazily("caller")), 17);
+        time.advance(Duration.ofSeconds(1));
+
+        assertThat(refusing).allSatisfy(balancer -> assertThat(balancer.view()).isEmpty());
+        foreign.forEach(client -> await(client.closeAsync()));
+        fixture().startService();
+    }
 
     /** The test writes the format itself, because later releases must be able to read it. */
     @Tag("virtual-time")
@@ -378,6 +408,8 @@ abstract class DeploymentContract extends BalancerContract {
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeUTF("quorate last good service 1");
             out.writeUTF(NAME);
+            out.writeUTF("namespace " + fixture().namespace() + " of '"
+                    + fixture().backend().address() + "'");
             out.writeLong(7);
             for (String each : List.of(
                     note, note.replace("instance 1", "instance 2"), note.replace("port=1", "port=2") + "tls=true\n")) {

@@ -141,7 +141,7 @@ public abstract class CatalogContract extends RecipeContract {
         Watcher<SortedMap<String, QueueView>> turns = operator.admin().watchQueues(Kind.JOB);
         Watcher<SortedMap<String, GroupSnapshot>> groups = operator.admin().watchGroups();
         Watcher<SortedMap<String, ShardMap>> shards = operator.admin().watchShards();
-        Watcher<SortedMap<String, ConfigPublisher.Content>> configs =
+        Watcher<SortedMap<String, ConfigPublisher.Overview>> configs =
                 operator.admin().watchConfigs();
         Watcher<SortedMap<String, List<Instance>>> instances = operator.admin().watchConfigInstances();
 
@@ -170,7 +170,7 @@ public abstract class CatalogContract extends RecipeContract {
                 "both shards have an owner");
         eventually(
                 () -> state(configs, "shop/limits")
-                        .map(ConfigPublisher.Content::revision)
+                        .map(ConfigPublisher.Overview::revision)
                         .equals(Optional.of(revision)),
                 "the configuration is listed");
         eventually(

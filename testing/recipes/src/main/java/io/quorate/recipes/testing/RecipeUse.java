@@ -8,8 +8,14 @@ import io.quorate.Watcher;
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.CircuitBreaker;
+import io.quorate.config.ConfigCodec;
+import io.quorate.config.ConfigEntries;
+import io.quorate.config.ConfigPublisher;
+import io.quorate.config.ConfigPublisher.Status.Instance;
+import io.quorate.config.ConfigSnapshot.Origin;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
+import io.quorate.config.Rollout;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
@@ -29,12 +35,11 @@ import io.quorate.value.ValueCodec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -89,7 +94,7 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
                 new RecipeUse("election", Promise.NONE, RecipeUse::lead, RecipeUse::runElection),
                 new RecipeUse("config", Promise.NONE, after(RecipeUse::publish), RecipeUse::readConfig),
                 write("publish", RecipeUse::publish),
-                write("staged", RecipeUse::publishMany),
+                new RecipeUse("rollout", Promise.NONE, RecipeUse::runInstance, RecipeUse::rollOut),
                 alone("breaker", RecipeUse::overrideBreaker),
                 alone("job", RecipeUse::runJob),
                 alone("shards", RecipeUse::serveShards),
@@ -240,11 +245,24 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
         return client.configPublisher(name).publishAsync(ConfigUpdate.create().set("size", "8"));
     }
 
-    /** Publishes more than fits into one commit. */
-    private static CompletableFuture<?> publishMany(Quorate client, String name) {
-        Map<String, String> values =
-                IntStream.range(0, 130).boxed().collect(Collectors.toMap(i -> "key" + i, i -> "value"));
-        return client.configPublisher(name).publishAsync(ConfigUpdate.create().setAll(values));
+    /** Starts an instance that runs until the first publish, and waits until a publisher can see it. */
+    private static CompletableFuture<Runnable> runInstance(Quorate rival, String name) {
+        Watcher<SortedMap<String, List<Instance>>> instances = ConfigPublisher.watchAllInstances(rival);
+        ConfigWatcher<ConfigEntries> watcher =
+                ConfigWatcher.builder(name, ConfigCodec.raw()).start(rival);
+        watcher.awaitAsync(snapshot -> snapshot.revision() > 0 && snapshot.origin() == Origin.BACKEND)
+                .thenRun(watcher::close);
+        return instances.awaitAsync(all -> all.containsKey(name)).thenApply(all -> {
+            instances.close();
+            return () -> {};
+        });
+    }
+
+    private static CompletableFuture<?> rollOut(Quorate client, String name) {
+        return client.configPublisher(name)
+                .rollOutAsync(
+                        ConfigUpdate.create().set("size", "8"),
+                        Rollout.inSteps("1").bake(Duration.ZERO));
     }
 
     private static CompletableFuture<?> readConfig(Quorate client, String name) {

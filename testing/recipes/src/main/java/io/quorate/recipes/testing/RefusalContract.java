@@ -10,6 +10,7 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.TooLargeException;
+import io.quorate.config.RolloutWithdrawnException;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Lease;
 import io.quorate.recipes.testing.RecipeUse.Promise;
@@ -299,6 +300,10 @@ public abstract class RefusalContract extends RecipeContract {
     }
 
     private static void assertClear(Throwable failure, String what) {
+        if (failure instanceof RolloutWithdrawnException && failure.getCause() != null) {
+            assertClear(failure.getCause(), what);
+            return;
+        }
         // A latch that has given up reports the refusal as the cause.
         boolean isClear = failure instanceof TooLargeException
                 || failure.getCause() instanceof TooLargeException

@@ -13,6 +13,7 @@ import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Rollout;
 import io.quorate.discovery.Endpoint;
 import io.quorate.job.Schedule;
 import io.quorate.lease.Contender;
@@ -68,6 +69,7 @@ final class SampleCalls {
                 ValueCodec.text(),
                 ConfigCodec.raw(),
                 ConfigUpdate.create().set("limit", "1"),
+                Rollout.inSteps("1"),
                 CircuitBreakerOptions.builder().build(),
                 CircuitBreaker.ManualOverride.forcedOpen("sample", SECOND),
                 Commit.builder().create(KEY, Bytes.EMPTY).build(),

@@ -1,0 +1,100 @@
+package io.quorate.config;
+
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.spi.kit.Bounds;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The plan of a {@linkplain ConfigPublisher#rollOut rollout}: which instances get a revision first, and for how long
+ * they must stay healthy. Immutable.
+ */
+public final class Rollout {
+
+    private static final Pattern STEP = Pattern.compile("(\\d{1,9})(%?)");
+    private static final Duration MAX_TIME = Duration.ofDays(7);
+
+    private final List<CanaryTarget> steps;
+    private final Duration bake;
+    private final Duration applyTimeout;
+    private final Consumer<String> progress;
+
+    private Rollout(List<CanaryTarget> steps, Duration bake, Duration applyTimeout, Consumer<String> progress) {
+        this.steps = steps;
+        this.bake = bake;
+        this.applyTimeout = applyTimeout;
+        this.progress = progress;
+    }
+
+    /**
+     * Returns a plan with steps such as {@code 1,25%}: one instance, then a quarter of them, and then all. A percentage
+     * is rounded up, and a step that adds no instance is skipped. End with {@code 100%} to watch all instances before
+     * the revision is published.
+     *
+     * @throws IllegalArgumentException if the text has another form
+     */
+    public static Rollout inSteps(String steps) {
+        List<CanaryTarget> targets = new ArrayList<>();
+        for (String step : requireNonNull(steps, "steps").split(",", -1)) {
+            Matcher parts = STEP.matcher(step.strip());
+            if (!parts.matches()) {
+                throw new IllegalArgumentException(
+                        printable("the steps of a rollout read like 1,25%, but these are '" + steps + "'"));
+            }
+            targets.add(new CanaryTarget.Share(
+                    Integer.parseInt(parts.group(1)), !parts.group(2).isEmpty()));
+        }
+        return new Rollout(List.copyOf(targets), Duration.ofMinutes(1), Duration.ofSeconds(30), line -> {});
+    }
+
+    /**
+     * Returns this plan with the time for which the instances of each step must stay healthy; 1 minute by default.
+     *
+     * @throws IllegalArgumentException unless it is between zero and 7 days
+     */
+    public Rollout bake(Duration time) {
+        return new Rollout(steps, Bounds.requireBetween("bake", time, Duration.ZERO, MAX_TIME), applyTimeout, progress);
+    }
+
+    /**
+     * Returns this plan with the time within which an instance must run the revision and pass its first health check;
+     * 30 seconds by default.
+     *
+     * @throws IllegalArgumentException unless it is between 1 millisecond and 7 days
+     */
+    public Rollout applyWithin(Duration time) {
+        return new Rollout(
+                steps, bake, Bounds.requireBetween("applyWithin", time, Duration.ofMillis(1), MAX_TIME), progress);
+    }
+
+    /**
+     * Returns this plan with a listener that receives a line for people at each step. The lines contain no values, and
+     * their wording may change. The thread that waits for the rollout calls it, or the callback executor for an
+     * asynchronous one.
+     */
+    public Rollout onProgress(Consumer<String> listener) {
+        return new Rollout(steps, bake, applyTimeout, requireNonNull(listener, "listener"));
+    }
+
+    List<CanaryTarget> steps() {
+        return steps;
+    }
+
+    Duration bakeTime() {
+        return bake;
+    }
+
+    Duration applyTimeout() {
+        return applyTimeout;
+    }
+
+    Consumer<String> progress() {
+        return progress;
+    }
+}

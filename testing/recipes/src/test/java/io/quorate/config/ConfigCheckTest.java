@@ -1,0 +1,369 @@
+package io.quorate.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Quorate;
+import io.quorate.SessionId;
+import io.quorate.config.ConfigPublisher.Status.Instance;
+import io.quorate.config.ConfigSnapshot.Origin;
+import io.quorate.spi.testing.BackendFixture;
+import io.quorate.spi.testing.ModelFixture;
+import io.quorate.testing.RecipeContract;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks, canaries and starts in virtual time, with silent instances, competing publishers and odd histories. */
+@ParameterizedClass
+@MethodSource("io.quorate.support.Seeds#ofContracts")
+final class ConfigCheckTest extends RecipeContract {
+
+    private static final String NAME = "shop";
+
+    record Limits(
+            @DefaultValue("1") int min, @DefaultValue("10") int max) {}
+
+    private final ModelFixture model;
+    private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+
+    @SuppressWarnings("NullAway.Init")
+    private ConfigPublisher publisher;
+
+    ConfigCheckTest(long seed) {
+        this.model = new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
+    }
+
+    @Override
+    public BackendFixture newFixture() {
+        return model;
+    }
+
+    @AfterEach
+    void resumeCallbacks() {
+        end.complete(true);
+    }
+
+    @BeforeEach
+    void openPublisher() {
+        publisher = open("operator").configPublisher(NAME);
+    }
+
+    @Test
+    void resultSaysThatNoInstanceIsRunning() {
+        assertThat(publish(max(5).requireAnswer()).check().orElseThrow())
+                .hasToString("no instance is running, so none has checked it");
+    }
+
+    @Test
+    void silentInstanceIsNamedAndDoesNotStopThePublish() {
+        startHanging("b");
+        assertThatThrownBy(() -> publish(max(5).requireAnswer()))
+                .hasMessageContaining("no instance has checked it in time; b did not answer");
+        start("a");
+
+        assertThat(publish(max(5).requireAnswer()).check().orElseThrow())
+                .hasToString("1 of 2 instances accept it; b did not answer");
+        assertThatThrownBy(() -> publish(max(0))).hasMessageContaining("a: min is above max");
+    }
+
+    @Test
+    void checkEndsWithTheSessionOfASilentInstance() {
+        startHanging("a");
+        CompletableFuture<ConfigCheck> check = publisher.checkAsync(max(5).checkWithin(Duration.ofHours(1)));
+        settle();
+        assertThat(check).isNotDone();
+
+        model.expire(session(clients().get(1)));
+
+        assertThat(await(check).silent()).isEmpty();
+    }
+
+    @Test
+    void instanceAnswersOnItsNextSession() {
+        start("a");
+        model.expire(session(clients().get(1)));
+        model.time().advance(Duration.ofSeconds(30));
+
+        assertThatThrownBy(() -> publish(max(0))).isInstanceOf(ConfigRefusedException.class);
+    }
+
+    @Test
+    void concurrentUpdatesAreCheckedTogether() {
+        ConfigWatcher<Limits> watcher = start("a");
+
+        var first = publisher.publishAsync(max(4));
+        var second = publisher.publishAsync(ConfigUpdate.create().set("min", "6"));
+        settle();
+
+        assertThat(List.of(first.isCompletedExceptionally(), second.isCompletedExceptionally()))
+                .containsExactlyInAnyOrder(true, false);
+        assertThat(watcher.rejection()).isEmpty();
+    }
+
+    @Test
+    void keyForALaterReleaseDoesNotStopOtherUpdates() {
+        ConfigWatcher<Limits> watcher = start("a");
+        ConfigUpdate later = ConfigUpdate.create().set("tax.rate", "7").forLaterRelease("tax");
+        assertThatThrownBy(() -> publish(later.set("taxi", "1"))).hasMessageContaining("taxi: unknown key");
+
+        long withKey = publish(later).revision();
+        publish(max(5));
+        publish(ConfigUpdate.create().remove("tax.rate"));
+        publish(ConfigUpdate.rollbackTo(withKey));
+
+        assertThat(watcher.current().ignoredKeys()).containsExactly("tax.rate");
+    }
+
+    @Test
+    void typoIsFoundAmongManyIgnoredKeys() {
+        start("a");
+        ConfigUpdate many = ConfigUpdate.create().forLaterRelease("later");
+        for (int i = 0; i < 150; i++) {
+            many = many.set("later/" + i, "1");
+        }
+        publish(many);
+
+        assertThatThrownBy(() -> publish(ConfigUpdate.create().set("mxa", "1")))
+                .hasMessageContaining("mxa: unknown key");
+    }
+
+    @Test
+    void rollbackToARefusedRevisionNeedsForce() {
+        long bad = publish(max(0)).revision();
+        publish(max(5));
+        start("a");
+
+        assertThatThrownBy(() -> await(publisher.rollbackToAsync(bad, "ana")))
+                .isInstanceOf(ConfigRefusedException.class);
+        assertThat(publish(ConfigUpdate.rollbackTo(bad).force()).check()).isEmpty();
+    }
+
+    @Test
+    void instanceStartsOnItsDefaultsIfTheFirstPublishIsInvalid() {
+        publish(max(0));
+
+        ConfigWatcher<Limits> watcher = start("a");
+
+        assertThat(watcher.current().value().max()).isEqualTo(10);
+        assertThat(watcher.rejection()).isPresent();
+    }
+
+    @Test
+    void lastGoodFileOutlastsTheHistory(@TempDir Path directory) {
+        publish(max(5));
+        ConfigWatcher.Builder<Limits> withFile = watcher().lastGoodFile(directory.resolve("last-good"));
+        start("a", withFile).close();
+        for (int i = 0; i < ConfigUpdate.DEFAULT_HISTORY; i++) {
+            publish(max(-i).force());
+        }
+
+        ConfigSnapshot<Limits> snapshot = start("a", withFile).current();
+
+        assertThat(snapshot.value().max()).isEqualTo(5);
+        assertThat(snapshot.origin()).isEqualTo(Origin.LAST_GOOD_FILE);
+        assertThat(start("b").latest())
+                .as("the defaults were not the last good state")
+                .isEmpty();
+    }
+
+    @Test
+    void removalOfTheLastKeyRestoresTheDefaults() {
+        publish(max(5));
+        ConfigWatcher<Limits> watcher = start("a");
+
+        publish(ConfigUpdate.create().remove("max"));
+
+        assertThat(watcher.current().value().max()).isEqualTo(10);
+        assertThat(await(publisher.statusAsync()).upToDate()).hasSize(1);
+    }
+
+    @Test
+    void shareIsRoundedUpAndKeepsItsInstancesAsItGrows() {
+        start("b");
+        start("c");
+        start("d");
+        long canary = publish(max(5).asCanaryForPercent(1)).revision();
+        assertThat(onCanary()).containsExactly("b");
+        start("a1");
+        start("a2");
+
+        publish(ConfigUpdate.promote(canary).asCanaryForPercent(40));
+
+        assertThat(onCanary()).containsExactlyInAnyOrder("a1", "b");
+        await(publisher.withdrawCanaryAsync());
+        settle();
+        assertThat(await(publisher.statusAsync()).upToDate()).hasSize(5);
+    }
+
+    @Test
+    void canaryStopsOtherUpdatesButNoRollback() {
+        long first = publish(max(4)).revision();
+        ConfigWatcher<Limits> watcher = start("a");
+        assertThatThrownBy(() -> publish(max(5).asCanaryFor(List.of("x"))))
+                .hasMessageContaining("the running instances are [a]");
+        long canary = publish(max(5).asCanaryFor(List.of("a"))).revision();
+
+        assertThatThrownBy(() -> publish(max(6))).hasMessageContaining("promote or withdraw it first");
+        assertThat(await(publisher.diffAsync(first, canary)).modified()).containsExactly("max");
+        publish(ConfigUpdate.rollbackTo(first));
+
+        assertThat(watcher.current().value().max()).isEqualTo(4);
+        assertThatThrownBy(() -> publish(ConfigUpdate.promote(canary)))
+                .hasMessageContaining("is not the running canary");
+    }
+
+    @Test
+    void instanceThatRefusesItsCanaryKeepsThePublishedState() {
+        publish(max(4));
+        ConfigWatcher<Limits> watcher = start("a");
+        ConfigSnapshot<Limits> first = watcher.current();
+        publish(max(0).asCanaryFor(List.of("a")).force());
+        assertThat(await(publisher.statusAsync()).refusing()).hasSize(1);
+
+        await(publisher.withdrawCanaryAsync());
+        settle();
+
+        assertThat(await(publisher.statusAsync()).refusing()).isEmpty();
+        assertThat(watcher.current()).isSameAs(first);
+    }
+
+    @Test
+    void instancesWithOneNameAreToldApart() {
+        for (int i = 0; i < 4; i++) {
+            start("pid-1");
+        }
+        SessionId last = session(clients().get(4)).id();
+
+        assertThatThrownBy(() -> publish(max(5).asCanaryFor(List.of("pid-1"))))
+                .hasMessageContaining("4 instances are called pid-1")
+                .hasMessageContaining(last.toString());
+        long canary = publish(max(5).asCanaryForPercent(25)).revision();
+        assertThat(onCanary()).hasSize(1);
+
+        publish(ConfigUpdate.promote(canary).asCanaryFor(List.of(last.toString())));
+        assertThat(await(publisher.statusAsync()).onCanary())
+                .extracting(Instance::session)
+                .containsExactly(last);
+    }
+
+    @Test
+    void canaryPassesOverAKilledPredecessor() {
+        startHanging("a");
+        ConfigWatcher<Limits> restarted = start("a");
+
+        publish(max(5).asCanaryFor(List.of("a")));
+
+        assertThat(restarted.current().origin()).isEqualTo(Origin.CANARY);
+    }
+
+    @Test
+    void publishThatWaitsForItsCheckCannotPassACanary() {
+        ConfigWatcher<Limits> watcher = start("a");
+        startHanging("b");
+        var waiting = publisher.publishAsync(max(6));
+        settle();
+
+        publish(max(5).asCanaryFor(List.of("a")));
+
+        assertThatThrownBy(() -> await(waiting)).hasMessageContaining("canary 1 is running");
+        assertThat(watcher.current().value().max()).isEqualTo(5);
+    }
+
+    @Test
+    void instanceThatIsCutOffLeavesItsCanary() {
+        publish(max(4));
+        ConfigWatcher<Limits> watcher = start("a");
+        publish(max(5).asCanaryFor(List.of("a")));
+
+        model.stopService();
+        model.time().advance(Duration.ofMinutes(1));
+
+        assertThat(watcher.current().value().max()).isEqualTo(4);
+        model.startService();
+    }
+
+    @Test
+    void withdrawnCanaryEndsEvenIfThePublishedStateIsInvalid(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("last-good");
+        publish(max(4));
+        publish(max(0));
+        ConfigWatcher<Limits> watcher = start("a", watcher().lastGoodFile(file));
+        publish(max(5).asCanaryFor(List.of("a")));
+        assertThat(watcher.current().origin()).isEqualTo(Origin.CANARY);
+        assertThat(new LastGoodConfig(file, NAME, clients().get(0).context().backendAddress())
+                        .read()
+                        .orElseThrow()
+                        .entries()
+                        .text("max"))
+                .contains("4");
+
+        await(publisher.withdrawCanaryAsync());
+        settle();
+
+        assertThat(watcher.current().value().max()).isEqualTo(4);
+    }
+
+    private List<String> onCanary() {
+        return await(publisher.statusAsync()).onCanary().stream()
+                .map(ConfigPublisher.Status.Instance::owner)
+                .toList();
+    }
+
+    private static ConfigUpdate max(int value) {
+        return ConfigUpdate.create().set("max", "" + value);
+    }
+
+    private static ConfigWatcher.Builder<Limits> watcher() {
+        return ConfigWatcher.builder(NAME, Limits.class)
+                .require(limits -> limits.min() <= limits.max(), "min is above max");
+    }
+
+    private ConfigWatcher<Limits> start(String owner) {
+        return start(owner, watcher());
+    }
+
+    private ConfigWatcher<Limits> start(String owner, ConfigWatcher.Builder<Limits> builder) {
+        ConfigWatcher<Limits> watcher = builder.start(open(owner));
+        settle();
+        return watcher;
+    }
+
+    /** Starts an instance whose callbacks do not run before the test has ended. */
+    private void startHanging(String owner) {
+        Executor callbacks = virtualCallbacks(owner).orElseThrow();
+        AtomicBoolean hangs = new AtomicBoolean();
+        Quorate client = open(
+                owner,
+                options -> options.callbackExecutor(task -> {
+                    if (hangs.get()) {
+                        end.thenRunAsync(task, callbacks);
+                    } else {
+                        callbacks.execute(task);
+                    }
+                }));
+        watcher().start(client);
+        settle();
+        hangs.set(true);
+    }
+
+    private ConfigPublisher.Publication publish(ConfigUpdate update) {
+        ConfigPublisher.Publication publication = await(publisher.publishAsync(update));
+        settle();
+        return publication;
+    }
+
+    private void settle() {
+        model.time().advance(Duration.ofSeconds(1));
+    }
+}
