@@ -19,7 +19,7 @@ final class KeyTree {
 
     private final Map<String, KeyTree> children = new TreeMap<>();
 
-    /** The key as it was spelled; empty without a text. */
+    /** The key as it was spelled; empty without a value. */
     private String key = "";
 
     private @Nullable String text;
@@ -38,7 +38,7 @@ final class KeyTree {
                 .toList();
     }
 
-    /** Adds the text of a key. Returns the key that has a text at that path already, if there is one. */
+    /** Adds the value of a key. Returns the key that has a value at that path already, if there is one. */
     Optional<String> put(List<String> path, String spelled, String value) {
         KeyTree node = this;
         for (String segment : path) {

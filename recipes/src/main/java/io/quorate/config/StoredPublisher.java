@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.internal.Durations;
+import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.Listeners;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.SerialExecutor;
@@ -81,7 +82,9 @@ final class StoredPublisher implements ConfigPublisher {
 
     @Override
     public CompletableFuture<Publication> rollOutAsync(ConfigUpdate update, Rollout plan) {
-        Executor callbacks = new SerialExecutor(toString(), context.callbackExecutor());
+        // The future must also complete if the executor takes no tasks, as after the client is closed.
+        Executor callbacks = new SerialExecutor(
+                toString(), task -> CallbackExecutor.complete(context.callbackExecutor()::executeNow, task));
         CompletableFuture<Publication> rollout = run(new PublisherCall(), rollOut(update, plan, callbacks));
         // The result follows the last line of progress.
         return cancelling(

@@ -39,7 +39,7 @@ public interface Backend extends AutoCloseable {
     Capabilities capabilities();
 
     /**
-     * Returns a text that tells this service from others, such as its hosts and its database. It needs no connection,
+     * Returns a string that tells this service from others, such as its hosts and its database. It needs no connection,
      * contains no secret, and stays the same when the process restarts. A last good file stores it, so that the file of
      * a staging system is refused in production. The default is empty, which tells nothing apart.
      */
