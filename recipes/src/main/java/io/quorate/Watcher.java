@@ -87,7 +87,8 @@ public interface Watcher<T> extends AutoCloseable {
 
     /**
      * Stops watching, and drops changes that listeners have not received yet. The last state remains. Idempotent,
-     * callable by any thread; does not wait.
+     * callable by any thread. It waits only for a last good file, at most for the operation timeout, and never in a
+     * callback or on an event loop.
      */
     @Override
     void close();

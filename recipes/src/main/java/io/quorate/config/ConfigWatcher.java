@@ -105,8 +105,9 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
     Optional<Rejection> rejection();
 
     /**
-     * Stops watching, and removes the status entry. Idempotent, may be called in a callback, and does not wait. The
-     * current snapshot remains readable.
+     * Stops watching, and removes the status entry. Idempotent. It waits only for a running access to the last good
+     * file, at most for the operation timeout, and never in a callback or on an event loop. The current snapshot
+     * remains readable.
      */
     @Override
     void close();

@@ -11,6 +11,7 @@ import io.quorate.config.ConfigPublisher.Content;
 import io.quorate.config.ConfigSnapshot.Origin;
 import io.quorate.config.ConfigWatcher.Rejection;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.FileGate;
 import io.quorate.recipe.AbstractWatcher;
 import io.quorate.recipe.Listeners;
 import io.quorate.recipe.Projection;
@@ -48,6 +49,8 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
     private final ConfigSelector<T> selector;
     private final Optional<StatusReporter> status;
     private final Optional<LastGoodConfig> lastGoodFile;
+    private final FileGate fileGate = new FileGate(toString());
+    private final Timer closeTimeout = newTimer();
     private final Listeners<ConfigSelector.Offer> offers = new Listeners<>(toString(), this::runUnlessClosed);
     private final Listeners<ConfigSnapshot<T>> snapshots = newListeners();
     private final Listeners<Rejection> rejections = newListeners();
@@ -138,6 +141,17 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
     }
 
     @Override
+    protected CompletableFuture<?> whenStopped() {
+        fileGate.close();
+        return fileGate.whenEnded(context().operationTimeout(), closeTimeout::set);
+    }
+
+    @Override
+    protected boolean mayWaitInClose() {
+        return lastGoodFile.isPresent() && context().mayBlock();
+    }
+
+    @Override
     protected void onSession(Session session) {
         store = new ConfigStore(context(), session, name(), settings.keys());
         sessionState.close();
@@ -181,21 +195,31 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
         }
         lastGoodWasRead = true;
         try {
-            lastGoodFile.get().read().ifPresent(selector::offerFile);
+            readFile().ifPresent(selector::offerFile);
         } catch (IOException | RuntimeException e) {
             selector.rejectFile(LastGoodConfig.reason(e));
         }
     }
 
+    private Optional<Content> readFile() throws IOException {
+        if (lastGoodFile.isEmpty() || !fileGate.enter()) {
+            return Optional.empty();
+        }
+        try {
+            return lastGoodFile.get().read();
+        } finally {
+            fileGate.leave();
+        }
+    }
+
     /** Keeps a revision that the backend has for all instances. Defaults alone are not worth a file. */
     private void writeLastGoodFile(Origin origin, Content content) {
-        if (lastGoodFile.isEmpty()
-                || origin != Origin.BACKEND
+        if (origin != Origin.BACKEND
                 || (content.revision() == 0 && content.entries().isEmpty())) {
             return;
         }
         try {
-            lastGoodFile.get().write(content);
+            lastGoodFile.orElseThrow().write(content);
         } catch (IOException | RuntimeException e) {
             log.error(
                     "The last good snapshot of configuration '{}' was not written; a start without the backend would"
@@ -269,8 +293,17 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
 
         @Override
         public void onConfirmed(ConfigSnapshot<T> snapshot, Content content) {
-            publish(snapshot);
-            writeLastGoodFile(snapshot.origin(), content);
+            // Enter before publishing, so that a thread that sees the snapshot and then closes waits for the write.
+            if (lastGoodFile.isEmpty() || !fileGate.enter()) {
+                publish(snapshot);
+                return;
+            }
+            try {
+                publish(snapshot);
+                writeLastGoodFile(snapshot.origin(), content);
+            } finally {
+                fileGate.leave();
+            }
         }
 
         @Override
@@ -296,9 +329,7 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
         @Override
         public Optional<Content> readLastGoodFile() {
             try {
-                return lastGoodFile.isEmpty()
-                        ? Optional.empty()
-                        : lastGoodFile.get().read();
+                return readFile();
             } catch (IOException | RuntimeException e) {
                 log.warn("Configuration '{}' cannot use its last good file: {}", name(), LastGoodConfig.reason(e));
                 return Optional.empty();

@@ -7,6 +7,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.internal.FileGate;
 import io.quorate.internal.StripedRandom;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Failures;
@@ -29,6 +30,9 @@ final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements Ser
     private final Peers peers;
     private final CloseMarker marker;
     private final Optional<ServiceFile> file;
+    private final FileGate fileGate = new FileGate(toString());
+    private final Timer closeTimeout = newTimer();
+    private final Timer lastWrite = newTimer();
     private final Duration fallbackDelay;
     private final Timer fallback = newTimer();
 
@@ -40,7 +44,8 @@ final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements Ser
         super(context, "service", name, group, new ServiceProjection(group, marker));
         this.marker = marker;
         this.file = settings.lastGoodFile()
-                .map(path -> new ServiceFile(path, name, context.backendAddress(), context.callbackExecutor()));
+                .map(path ->
+                        new ServiceFile(path, name, context.backendAddress(), context.callbackExecutor(), fileGate));
         this.fallbackDelay = settings.fallbackDelay();
         // Clients that start together must not make the same choices.
         this.random = new StripedRandom(context.ticker().nanos()
@@ -90,6 +95,17 @@ final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements Ser
     protected CompletableFuture<?> onClose() {
         peers.close();
         return super.onClose();
+    }
+
+    @Override
+    protected CompletableFuture<?> whenStopped() {
+        file.ifPresentOrElse(lastGood -> lastGood.close(lastWrite), fileGate::close);
+        return fileGate.whenEnded(context().operationTimeout(), closeTimeout::set);
+    }
+
+    @Override
+    protected boolean mayWaitInClose() {
+        return file.isPresent() && context().mayBlock();
     }
 
     @Override

@@ -205,7 +205,8 @@ public interface ServiceBalancer extends Watcher<ServiceSnapshot> {
 
         /**
          * Sets a file that keeps the latest instances, for a start while the backend is down. Each service and process
-         * needs its own. By default there is none.
+         * needs its own. By default there is none. Closing waits for the last write, but drops it if the callback
+         * executor does not begin it within a second.
          */
         public Builder lastGoodFile(Path file) {
             this.lastGoodFile = Optional.of(requireNonNull(file, "file"));

@@ -5,14 +5,17 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Bytes;
 import io.quorate.discovery.ServiceSnapshot.Instance;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.FileGate;
 import io.quorate.internal.LastGoodFile;
 import io.quorate.recipe.SerialExecutor;
+import io.quorate.recipe.Timer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +32,11 @@ final class ServiceFile {
 
     private static final Logger log = EscapingLogger.of(ServiceFile.class);
 
+    /** How long closing waits for the executor to begin the last write. The user may have blocked or stopped it. */
+    private static final Duration LAST_WRITE_WAIT = Duration.ofSeconds(1);
+
     private final LastGoodFile file;
+    private final FileGate gate;
     private final String name;
 
     /** Not the executor of the balancer's listeners, which may hang. */
@@ -37,7 +44,8 @@ final class ServiceFile {
 
     private final AtomicReference<@Nullable ServiceSnapshot> unwritten = new AtomicReference<>();
 
-    ServiceFile(Path path, String name, String backend, Executor executor) {
+    ServiceFile(Path path, String name, String backend, Executor executor, FileGate gate) {
+        this.gate = gate;
         this.file = new LastGoodFile(path, "service", name, backend);
         this.name = name;
         this.writer = new SerialExecutor("the last good file of service '" + name + "'", executor);
@@ -46,29 +54,49 @@ final class ServiceFile {
     /** Replaces the file soon, if the instances come from the backend. Does not block. */
     void keep(ServiceSnapshot snapshot) {
         if (snapshot.origin() == ServiceSnapshot.Origin.BACKEND && unwritten.getAndSet(snapshot) == null) {
-            writer.execute(() -> write(requireNonNull(unwritten.getAndSet(null))));
+            writer.execute(this::write);
         }
     }
 
-    private void write(ServiceSnapshot snapshot) {
+    /** Closes the gate after the last write, or drops that write if it does not begin in time. Does not block. */
+    void close(Timer timer) {
+        if (unwritten.get() == null) {
+            gate.close();
+        } else {
+            timer.set(LAST_WRITE_WAIT, gate::close);
+            writer.execute(gate::close);
+        }
+    }
+
+    private void write() {
+        if (!gate.enter()) {
+            return;
+        }
         try {
-            file.write(format(snapshot));
+            file.write(format(requireNonNull(unwritten.getAndSet(null))));
         } catch (IOException | RuntimeException e) {
             log.error(
                     "The instances of service '{}' were not written; a start without the backend would use older ones",
                     name,
                     e);
+        } finally {
+            gate.leave();
         }
     }
 
     /** Reads the file; empty if there is none that can be used. */
     Optional<ServiceSnapshot> read() {
+        if (!gate.enter()) {
+            return Optional.empty();
+        }
         try {
             Optional<byte[]> content = file.read();
             return content.isEmpty() ? Optional.empty() : Optional.of(parse(content.get()));
         } catch (IOException | RuntimeException e) {
             log.error("The kept instances of service '{}' cannot be used: {}", name, e.toString());
             return Optional.empty();
+        } finally {
+            gate.leave();
         }
     }
 
