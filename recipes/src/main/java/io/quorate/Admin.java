@@ -245,7 +245,7 @@ public final class Admin {
 
     /**
      * Watches what the instances of each circuit breaker share: its state, and the calls of each instance. The state
-     * maps the names of the breakers that were ever open or have calls.
+     * maps the names of the breakers that have calls or an override, or were open lately.
      *
      * @throws SessionClosedException if the client is closed
      */

@@ -17,7 +17,7 @@ final class Chart {
     private static final int LONGEST = 520;
     private static final int STEP = 17;
 
-    private static final String STYLE = """
+    static final String STYLE = """
             <style>
               text { font: 12px system-ui, sans-serif; fill: #1f2328 }
               .page { fill: #ffffff } .title { font-weight: 600 } .ours { fill: #0969da } .peer { fill: #a2abb5 }

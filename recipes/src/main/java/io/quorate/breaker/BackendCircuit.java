@@ -8,6 +8,7 @@ import io.quorate.Key;
 import io.quorate.QuorateListener;
 import io.quorate.Subscription;
 import io.quorate.breaker.BackendHealth.Sign;
+import io.quorate.breaker.CircuitBreaker.State;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Listeners;
 import io.quorate.recipe.Timer;
@@ -50,8 +51,6 @@ final class BackendCircuit {
      */
     private static final int BAD_CHECKS_BEFORE_OPEN = 2;
 
-    private static final int PROBES_NEEDED = 1;
-
     private final Backend backend;
     private final GuardedBackendOptions options;
     private final Ticker ticker;
@@ -84,7 +83,7 @@ final class BackendCircuit {
     private record Status(CircuitState circuitState, String reason, long dueNanos, OperationWindow window) {
 
         boolean isClosed() {
-            return circuitState instanceof CircuitState.Closed;
+            return circuitState.isClosed();
         }
     }
 
@@ -100,7 +99,9 @@ final class BackendCircuit {
 
     private OperationWindow newWindow(long now) {
         return new OperationWindow(
-                options.minimumResponseTime().toNanos(), options.rollingWindow().toNanos(), now);
+                options.slowCallDurationThreshold().toNanos(),
+                options.rollingWindow().toNanos(),
+                now);
     }
 
     // ---------------------------------------------------------------- operations
@@ -158,7 +159,8 @@ final class BackendCircuit {
     /** Counts the end of an operation. */
     void ended(OperationWindow.Bucket bucket, long begunNanos, @Nullable Throwable failure) {
         long now = nanos();
-        boolean tookLong = now - begunNanos >= options.minimumResponseTime().toNanos();
+        boolean tookLong =
+                now - begunNanos >= options.slowCallDurationThreshold().toNanos();
         boolean bad = bucket.end(BackendHealth.sign(failure), tookLong);
         if (bad && status.window() == bucket.window()) {
             lock.run(() -> evaluateOperations(now));
@@ -264,12 +266,12 @@ final class BackendCircuit {
         if (seen.isClosed()) {
             checkMembersIfDue(now);
             evaluateOperations(now);
-        } else if (due && seen.circuitState() instanceof CircuitState.Open) {
-            move(new CircuitState.WaitOver(), "a probe is under way after " + seen.reason(), now);
+        } else if (due && seen.circuitState().isOpen()) {
+            move(State.HALF_OPEN, "a probe is under way after " + seen.reason(), now);
             long epoch = status.circuitState().epoch();
             lock.afterRelease(() -> probe(epoch));
         } else if (due) {
-            move(new CircuitState.ProbeFailed(), "the probe was not answered in time", now);
+            move(State.OPEN, "the probe was not answered in time", now);
         }
         rearm(now);
     }
@@ -313,7 +315,7 @@ final class BackendCircuit {
     private void checked(Optional<String> problem, long now) {
         badChecks = problem.isPresent() ? badChecks + 1 : 0;
         if (badChecks >= BAD_CHECKS_BEFORE_OPEN && status.isClosed()) {
-            move(new CircuitState.ThresholdCrossed(), problem.orElse(""), now);
+            move(State.OPEN, problem.orElse(""), now);
         }
     }
 
@@ -345,7 +347,7 @@ final class BackendCircuit {
     private void evaluateOperations(long now) {
         if (status.isClosed() && !closed) {
             BackendHealth.problem(status.window().counts(now), options)
-                    .ifPresent(problem -> move(new CircuitState.ThresholdCrossed(), problem, now));
+                    .ifPresent(problem -> move(State.OPEN, problem, now));
         }
     }
 
@@ -372,7 +374,7 @@ final class BackendCircuit {
             status = new Status(
                     seen.circuitState(),
                     seen.reason(),
-                    now + options.minimumResponseTime().toNanos(),
+                    now + options.slowCallDurationThreshold().toNanos(),
                     seen.window());
             rearm(now);
             Session reader = reader();
@@ -433,10 +435,7 @@ final class BackendCircuit {
                     advance(now);
                     return;
                 }
-                move(
-                        problem.isEmpty() ? new CircuitState.ProbePassed(0) : new CircuitState.ProbeFailed(),
-                        problem.orElse("a probe succeeded"),
-                        now);
+                move(problem.isEmpty() ? State.CLOSED : State.OPEN, problem.orElse("a probe succeeded"), now);
             }
         });
     }
@@ -444,9 +443,9 @@ final class BackendCircuit {
     // ---------------------------------------------------------------- the state
 
     /** Changes the state. Called under the lock. */
-    private void move(CircuitState.Trigger trigger, String reason, long now) {
+    private void move(State next, String reason, long now) {
         CircuitState before = status.circuitState();
-        CircuitState after = CircuitState.next(before, trigger, PROBES_NEEDED);
+        CircuitState after = before.to(next);
         status = new Status(after, reason, now + stepNanos(after), newWindow(now));
         badChecks = 0;
         checking = false;
@@ -464,10 +463,10 @@ final class BackendCircuit {
 
     /** Returns the longest duration of a state, or of its first step. */
     private long stepNanos(CircuitState circuitState) {
-        if (circuitState instanceof CircuitState.Open open) {
-            long most = options.maximumOpenCircuitDuration().toNanos();
-            long wait = options.openCircuitDuration().toNanos();
-            for (int round = 0; round < open.round() && wait < most; round++) {
+        if (circuitState.isOpen()) {
+            long most = options.maxWaitDurationInOpenState().toNanos();
+            long wait = options.waitDurationInOpenState().toNanos();
+            for (int round = 0; round < circuitState.round() && wait < most; round++) {
                 wait *= 2;
             }
             return Math.min(wait, most);

@@ -51,7 +51,8 @@ final class BackendHealth {
     /** Returns the reason why the operations of a window are unhealthy, or empty if they are healthy. */
     static Optional<String> problem(CallCounts counts, GuardedBackendOptions options) {
         long bad = counts.failures() + counts.slow();
-        if (counts.calls() < options.requestVolumeThreshold() || bad < options.failureRatio() * counts.calls()) {
+        if (counts.calls() < options.minimumNumberOfCalls()
+                || 100.0 * bad < options.failureRateThreshold() * counts.calls()) {
             return Optional.empty();
         }
         return Optional.of("of " + counts.calls() + " operations " + counts.failures() + " failed and " + counts.slow()

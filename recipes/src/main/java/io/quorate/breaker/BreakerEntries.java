@@ -2,49 +2,50 @@ package io.quorate.breaker;
 
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.Op;
+import io.quorate.SessionId;
+import io.quorate.internal.Durations;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.WatchBatch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a breaker in the backend, as of one revision. Guarded by the lock of the circuit.
+ * The entries of a breaker in the backend, as of one revision. Guarded by the breakers' lock.
  *
  * <pre>
  *   {root}/state              the {@link SharedState}, persistent
  *   {root}/windows/{session}  the {@link PublishedWindow} of an instance, owned by its session
- *   {root}/permits/{epoch}-{slot}  the permit of one probe, owned by the session of its instance
+ *   {root}/permits/{slot}     the {@linkplain Permits permit} for probes, owned by the session of its instance
  * </pre>
  */
 final class BreakerEntries {
 
-    private static final Pattern PERMIT = Pattern.compile("\\d+-\\d+");
-
+    private final Key root;
     private final Key stateKey;
     private final Key windowsKey;
     private final Key permitsKey;
     private final Map<Key, StoredWindow> windows = new HashMap<>();
-    private final Map<Key, Permit> permits = new HashMap<>();
+    private final Map<String, Entry> permits = new HashMap<>();
 
     private @Nullable Entry state;
     private @Nullable SharedState sharedState = SharedState.INITIAL;
     private long revision;
 
-    /**
-     * The entry of a permit.
-     *
-     * @param seenNanos the time on the ticker at which this instance saw it first
-     */
-    record Permit(Entry entry, long seenNanos) {}
+    // The times on the ticker at which this client saw changes.
+    private long changedNanos;
+    private long stateSeenNanos;
+    private long overrideSeenNanos;
 
     /** A window and its entry. */
     private record StoredWindow(PublishedWindow window, Entry entry) {
@@ -56,6 +57,7 @@ final class BreakerEntries {
     }
 
     BreakerEntries(Key root) {
+        this.root = root;
         this.stateKey = stateKey(root);
         this.windowsKey = root.child("windows");
         this.permitsKey = root.child("permits");
@@ -67,28 +69,37 @@ final class BreakerEntries {
      * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
      */
     static Key rootOf(String name) {
-        return RecipeKeys.of(CircuitBreaker.ROOT, name);
+        Key root = RecipeKeys.of(CircuitBreaker.ROOT, name);
+        // Fails now if the name leaves no room for the longest key.
+        new BreakerEntries(root).windowKey(new SessionId(-1).toString());
+        return root;
     }
 
     static Key stateKey(Key root) {
         return root.child("state");
     }
 
-    Key stateKey() {
-        return stateKey;
+    Key root() {
+        return root;
+    }
+
+    /** Returns the keys that remain when all entries are gone, children first. */
+    List<Key> parentKeys() {
+        return List.of(windowsKey, permitsKey, root);
     }
 
     Key windowKey(String instance) {
         return windowsKey.child(instance);
     }
 
-    Key permitKey(long epoch, int slot) {
-        return permitsKey.child(epoch + "-" + slot);
+    Key permitKey(int slot) {
+        return permitsKey.child(Integer.toString(slot));
     }
 
     /** Applies a batch of the watch on the root. */
     void apply(WatchBatch batch, long now) {
         revision = batch.revision();
+        changedNanos = now;
         if (batch.initial()) {
             // An earlier watch may have ended, and entries may have gone since.
             Set<Key> present =
@@ -97,7 +108,7 @@ final class BreakerEntries {
                 removed(stateKey);
             }
             windows.keySet().retainAll(present);
-            permits.keySet().retainAll(present);
+            permits.clear();
         }
         for (WatchBatch.Change change : batch.changes()) {
             if (change instanceof WatchBatch.Change.Put put) {
@@ -111,18 +122,31 @@ final class BreakerEntries {
     private void put(Entry entry, long now) {
         Key key = entry.key();
         if (key.equals(stateKey)) {
-            state = entry;
-            sharedState = decoded(entry);
+            putState(entry, now);
         } else if (key.isChildOf(windowsKey)) {
             PublishedWindow.decode(entry.value())
                     .ifPresentOrElse(
                             window -> windows.put(key, new StoredWindow(window, entry)), () -> windows.remove(key));
-        } else if (key.isChildOf(permitsKey) && PERMIT.matcher(key.name()).matches()) {
-            Permit known = permits.get(key);
-            if (known == null || known.entry().createRevision() != entry.createRevision()) {
-                permits.put(key, new Permit(entry, now));
-            }
+        } else if (key.isChildOf(permitsKey)) {
+            permits.put(key.name(), entry);
         }
+    }
+
+    private void putState(Entry entry, long now) {
+        SharedState before = stateCreateRevision() == entry.createRevision() ? sharedState : null;
+        SharedState after = decoded(entry);
+        state = entry;
+        sharedState = after;
+        if (after == null) {
+            return;
+        }
+        if (before == null || !before.circuitState().equals(after.circuitState())) {
+            stateSeenNanos = now;
+        }
+        if (before == null || before.overrides() != after.overrides()) {
+            overrideSeenNanos = now;
+        }
+        overrideSeenNanos = Math.min(overrideSeenNanos, now - after.elapsed().toNanos());
     }
 
     private static @Nullable SharedState decoded(Entry entry) {
@@ -139,7 +163,9 @@ final class BreakerEntries {
             sharedState = SharedState.INITIAL;
         }
         windows.remove(key);
-        permits.remove(key);
+        if (key.isChildOf(permitsKey)) {
+            permits.remove(key.name());
+        }
     }
 
     /** Returns the shared state, or null if this version does not understand it. */
@@ -148,14 +174,36 @@ final class BreakerEntries {
         return sharedState;
     }
 
-    /** Returns the shared state, or null if this version does not understand it. */
-    @Nullable
-    CircuitState circuitState() {
-        return sharedState == null ? null : sharedState.circuitState();
+    /** Returns the operation that writes a state, on the condition that the present one has not changed. */
+    Op write(SharedState next) {
+        return state == null
+                ? new Op.Create(stateKey, next.encode(), Op.Lifetime.PERSISTENT)
+                : new Op.Update(stateKey, next.encode(), state.modRevision());
     }
 
-    boolean isOverridden() {
-        return sharedState != null && sharedState.override() != null;
+    /** Returns the revision that created the state; 0 if it does not exist. */
+    long stateCreateRevision() {
+        return state == null ? 0 : state.createRevision();
+    }
+
+    long changedNanos() {
+        return changedNanos;
+    }
+
+    long stateSeenNanos() {
+        return stateSeenNanos;
+    }
+
+    /** Returns for how long the override has held, as far as this client knows. */
+    Duration overrideAge(long now) {
+        return Duration.ofNanos(now - overrideSeenNanos);
+    }
+
+    long overrideEndsNanos() {
+        CircuitBreaker.ManualOverride override = sharedState == null ? null : sharedState.override();
+        return override == null
+                ? Long.MAX_VALUE
+                : overrideSeenNanos + Durations.capped(override.timeToLive()).toNanos();
     }
 
     /** Returns the entry of the shared state, or null if there is none. */
@@ -176,31 +224,43 @@ final class BreakerEntries {
     }
 
     /**
-     * Returns the counts that other instances have published in the epoch of this instance's calls.
+     * Returns the calls that each active instance has published in an epoch.
      *
      * <p>The window of a killed process stays until its session ends, and must not vote beside the window of the
-     * restarted process. Live instances may share a name, too. So a vote is left out only while its window
+     * restarted process. Live instances may share a name, too. So a vote is ignored only while its window
      * {@linkplain #seemsReplaced seems replaced}, which a live instance ends with its next write.
      *
-     * @param calls the calls of this instance, published or not
      * @param isVote whether calls are a vote for opening the breaker
      */
-    List<CircuitBreaker.CallCounts> countsOfOthers(
-            Key own, PublishedWindow calls, Predicate<CircuitBreaker.CallCounts> isVote) {
+    List<RecentCalls> callsOfActiveInstances(long epoch, Predicate<RecentCalls> isVote) {
         Map<String, Long> newest = newestByName();
-        if (calls.counts().calls() > 0 && !windows.containsKey(own)) {
-            newest.put(calls.instance(), Long.MAX_VALUE);
-        }
-        long epoch = calls.epoch();
-        List<CircuitBreaker.CallCounts> counts = new ArrayList<>();
-        windows.forEach((key, stored) -> {
-            PublishedWindow window = stored.window();
-            boolean isDoubtfulVote = stored.seemsReplaced(newest) && isVote.test(window.counts());
-            if (!key.equals(own) && window.epoch() == epoch && !isDoubtfulVote) {
-                counts.add(window.counts());
+        List<RecentCalls> all = new ArrayList<>();
+        for (StoredWindow stored : windows.values()) {
+            RecentCalls calls = stored.window().callsIn(epoch);
+            if (stored.window().pause() != CallPace.INACTIVE && !(stored.seemsReplaced(newest) && isVote.test(calls))) {
+                all.add(calls);
             }
-        });
-        return counts;
+        }
+        return all;
+    }
+
+    boolean anyWindow(Predicate<RecentCalls> condition) {
+        return windows.values().stream()
+                .anyMatch(stored -> condition.test(stored.window().calls()));
+    }
+
+    /** Returns the shortest pause among the other instances that have no permit, or {@link CallPace#INACTIVE}. */
+    int shortestPauseWithoutPermit(Key own) {
+        int shortest = CallPace.INACTIVE;
+        for (StoredWindow stored : windows.values()) {
+            Entry entry = stored.entry();
+            if (stored.window().pause() < shortest
+                    && !entry.key().equals(own)
+                    && permits.values().stream().noneMatch(permit -> Objects.equals(permit.owner(), entry.owner()))) {
+                shortest = stored.window().pause();
+            }
+        }
+        return shortest;
     }
 
     /** Returns whether a window with the same owner name was created after the last write of the given one. */
@@ -240,7 +300,9 @@ final class BreakerEntries {
                 all));
     }
 
-    Map<Key, Permit> permits() {
-        return permits;
+    /** Returns the permit of a slot, or null if the slot is free. */
+    @Nullable
+    Entry permit(int slot) {
+        return permits.get(Integer.toString(slot));
     }
 }

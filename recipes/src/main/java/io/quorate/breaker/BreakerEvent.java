@@ -29,7 +29,7 @@ public sealed interface BreakerEvent extends QuorateListener.Event {
      *
      * @param succeeded calls that succeeded
      * @param failed calls that failed
-     * @param slow calls that took too long; each of them succeeded or failed, too
+     * @param slow calls that took too long; each of them also succeeds or fails, perhaps in a later event
      * @param rejected calls that were not permitted
      */
     record Calls(String family, long succeeded, long failed, long slow, long rejected) implements BreakerEvent {

@@ -3,97 +3,187 @@ package io.quorate.breaker;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Key;
+import io.quorate.SessionClosedException;
+import io.quorate.Subscription;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
-import io.quorate.spi.Session;
-import io.quorate.spi.Ticker;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The circuit breakers of one client. There is one for each name, because two would each see only a part of the calls.
+ *
+ * <p>The registry refers to a breaker weakly, unless it has a listener or was used lately. So an application may derive
+ * names from its data, and never has to close a breaker that other code still uses.
  */
-final class BreakerRegistry {
+final class BreakerRegistry implements BreakerWatch.Listener {
 
     private static final CircuitBreakerOptions DEFAULTS =
             CircuitBreakerOptions.builder().build();
 
-    private final RecipeContext context;
-    private final ConcurrentMap<String, Known> byName = new ConcurrentHashMap<>();
+    private static final long KEPT_NANOS = Duration.ofMinutes(10).toNanos();
+    private static final int MAX_KEPT = 10_000;
+    private static final int MAX_REMEMBERED = 1_000;
 
-    /** A breaker and its first options, without the predicates. */
-    private record Known(SharedCircuitBreaker breaker, CircuitBreakerOptions first) {}
+    /** The options with which a breaker began, and its latest ones. */
+    private record Settings(CircuitBreakerOptions first, CircuitBreakerOptions latest) {}
+
+    private final RecipeContext context;
+    private final BreakerWatch watch;
+    private final CallSampler sampler = new CallSampler();
+    private final Map<String, WeakReference<SharedCircuitBreaker>> byName = new ConcurrentHashMap<>();
+
+    // The breakers' lock guards the fields below.
+    private final Map<Key, WeakReference<SharedCircuitBreaker>> byRoot = new LinkedHashMap<>();
+    private final Map<Subscription, SharedCircuitBreaker> subscribed = new HashMap<>();
+
+    /** The time of each breaker's last use, the oldest first. Its timer keeps a breaker that has calls. */
+    private final Map<SharedCircuitBreaker, Long> kept = new LinkedHashMap<>();
+
+    /** Outlives the breakers, because an application may set the options at startup and later use only the name. */
+    private final Map<String, Settings> remembered = new HashMap<>();
+
+    private boolean isStarted;
 
     private BreakerRegistry(RecipeContext context) {
         this.context = context;
+        this.watch = new BreakerWatch(context, this);
     }
 
     static BreakerRegistry of(RecipeHost host) {
         return host.context().shared(BreakerRegistry.class, BreakerRegistry::new);
     }
 
-    /**
-     * Returns the breaker of the given name, whatever its options. If there is none, starts one with the default
-     * options.
-     *
-     * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
-     */
-    CircuitBreaker get(String name) {
-        return known(name, DEFAULTS).breaker();
+    /** Starts the watch, unless it runs. The future completes on the event loop when the first entries are there. */
+    CompletableFuture<Void> connect() {
+        // A task that finishes while the client is closing can still get its breaker, but cannot start one.
+        context.ensureNotClosing();
+        watch.lock().run(() -> {
+            if (!isStarted) {
+                isStarted = true;
+                context.onClose(this::onClientClosing);
+                watch.start();
+            }
+        });
+        return watch.firstBatch();
+    }
+
+    private CompletableFuture<Void> onClientClosing() {
+        watch.lock().run(() -> all().forEach(breaker -> breaker.circuit().onClientClosing()));
+        watch.firstBatch().completeExceptionally(new SessionClosedException("this client is closed; open another"));
+        return CompletableFuture.completedFuture(null);
     }
 
     /**
      * Returns the breaker of the given name. If there is none, starts one.
      *
+     * @param options null to accept any
      * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
      * @throws IllegalArgumentException if there is one that began with other options, apart from the predicates
      */
-    CircuitBreaker get(String name, CircuitBreakerOptions options) {
-        Known known = known(name, requireNonNull(options, "options"));
-        if (!known.first().equals(withoutPredicates(options))) {
-            throw new IllegalArgumentException(printable(
-                    known.breaker() + " exists in this client with other options; use reconfigure to change them"));
-        }
-        return known.breaker();
-    }
-
-    private Known known(String written, CircuitBreakerOptions options) {
+    CircuitBreaker get(String written, @Nullable CircuitBreakerOptions options) {
         requireNonNull(written, "name");
         context.ensureNotClosed();
         String name = written.startsWith("/") ? written.substring(1) : written;
-        Known found = byName.get(name);
-        if (found != null) {
-            return found;
+        SharedCircuitBreaker found = find(byName, name);
+        SharedCircuitBreaker breaker = found != null ? found : watch.lock().call(() -> create(name, options));
+        if (options != null && !options.equalsWithoutPredicates(breaker.firstOptions())) {
+            throw new IllegalArgumentException(
+                    printable(breaker + " exists in this client with other options; use reconfigure to change them"));
         }
-        // A task that finishes while the client is closing can still get its breaker, but cannot start one.
-        context.ensureNotClosing();
-        Known created =
-                new Known(new SharedCircuitBreaker(name, context, options, ticker()), withoutPredicates(options));
-        Known other = byName.putIfAbsent(name, created);
+        return breaker;
+    }
+
+    private SharedCircuitBreaker create(String name, @Nullable CircuitBreakerOptions options) {
+        Key root = BreakerEntries.rootOf(name);
+        SharedCircuitBreaker other = find(byRoot, root);
         if (other != null) {
             return other;
         }
-        created.breaker().start();
-        return created;
+        connect();
+        CircuitBreakerOptions given = Objects.requireNonNullElse(options, DEFAULTS);
+        Settings settings = remembered.getOrDefault(name, new Settings(given, given));
+        SharedCircuitBreaker breaker = new SharedCircuitBreaker(name, root, this, settings.first());
+        breaker.reconfigure(settings.latest());
+        WeakReference<SharedCircuitBreaker> reference = new WeakReference<>(breaker);
+        byRoot.put(root, reference);
+        byName.put(name, reference);
+        return breaker;
     }
 
-    /** Predicates cannot be compared: a lambda that captures a variable is another object each time. */
-    private static CircuitBreakerOptions withoutPredicates(CircuitBreakerOptions options) {
-        return options.toBuilder()
-                .failureException(DEFAULTS.failureException())
-                .ignoredException(DEFAULTS.ignoredException())
-                .failureResult(DEFAULTS.failureResult())
-                .build();
+    private static <K> @Nullable SharedCircuitBreaker find(Map<K, WeakReference<SharedCircuitBreaker>> map, K key) {
+        WeakReference<SharedCircuitBreaker> reference = map.get(key);
+        return reference == null ? null : reference.get();
     }
 
-    /** Returns the source of time for a new breaker, which keeps it when one session follows another. */
-    private Ticker ticker() {
-        Session open = context.openSession();
-        return open == null ? context.ticker() : open.ticker();
+    List<SharedCircuitBreaker> all() {
+        return watch.lock()
+                .call(() -> byRoot.values().stream()
+                        .map(WeakReference::get)
+                        .filter(Objects::nonNull)
+                        .toList());
     }
 
-    List<CircuitBreaker> all() {
-        return byName.values().stream().<CircuitBreaker>map(Known::breaker).toList();
+    CallSampler sampler() {
+        return sampler;
+    }
+
+    BreakerWatch watch() {
+        return watch;
+    }
+
+    /** Keeps a breaker for a while, even if the application does not. Called under the lock. */
+    void keep(SharedCircuitBreaker breaker) {
+        kept.remove(breaker);
+        kept.put(breaker, watch.nanos());
+        if (kept.size() > MAX_KEPT) {
+            Iterator<Long> oldest = kept.values().iterator();
+            oldest.next();
+            oldest.remove();
+        }
+        if (remembered.containsKey(breaker.name())
+                || (remembered.size() < MAX_REMEMBERED && !breaker.options().equals(DEFAULTS))) {
+            remembered.put(breaker.name(), new Settings(breaker.firstOptions(), breaker.options()));
+        }
+    }
+
+    /** Keeps a breaker until the returned subscription, which replaces the given one, is closed. */
+    Subscription keepDuring(Subscription subscription, SharedCircuitBreaker breaker) {
+        watch.lock().run(() -> subscribed.put(subscription, breaker));
+        return () -> {
+            subscription.close();
+            watch.lock().run(() -> subscribed.remove(subscription));
+        };
+    }
+
+    @Override
+    public void onEntries(Key root) {
+        SharedCircuitBreaker breaker = find(byRoot, root);
+        if (breaker != null) {
+            breaker.circuit().step();
+        }
+    }
+
+    @Override
+    public void onConnection() {
+        all().forEach(breaker -> breaker.circuit().step());
+    }
+
+    @Override
+    public void onCleanup(long now) {
+
+        kept.values().removeIf(usedNanos -> now - usedNanos >= KEPT_NANOS);
+        byName.values().removeIf(reference -> reference.refersTo(null));
+        byRoot.values().removeIf(reference -> reference.refersTo(null));
     }
 }

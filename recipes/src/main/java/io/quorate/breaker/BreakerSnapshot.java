@@ -25,7 +25,7 @@ public record BreakerSnapshot(
     }
 
     /**
-     * The calls of one instance within its rolling window. Instances publish them once a second.
+     * The calls of one instance within its sliding window. Instances publish them once a second.
      *
      * @param instance the owner name of the client
      * @param epoch the epoch in which the calls were made

@@ -1,560 +1,515 @@
 package io.quorate.breaker;
 
-import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
-import io.quorate.QuorateListener;
 import io.quorate.Subscription;
 import io.quorate.breaker.CircuitBreaker.Authority;
-import io.quorate.breaker.CircuitBreaker.CallCounts;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.breaker.CircuitBreaker.State;
-import io.quorate.internal.Durations;
-import io.quorate.internal.EscapingLogger;
-import io.quorate.recipe.Listeners;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.SessionLoop;
 import io.quorate.recipe.Timer;
 import io.quorate.spi.Session;
-import io.quorate.spi.Ticker;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The state of a shared circuit breaker in one instance: combines the shared state with the calls of this instance, and
- * publishes the resulting gate.
+ * publishes the resulting gate. Each event changes a field and then runs {@link #step()}.
  *
- * <p>Any thread reads the gate. A lock guards everything else. An ordinary call does not take the lock, and no user
- * code runs under it.
+ * <p>Any thread reads the gate. The breakers' lock guards everything else. A call through a closed breaker takes that
+ * lock only to open it, or after an idle time. No user code runs under it.
  */
 final class Circuit {
 
-    private static final Logger log = EscapingLogger.of(Circuit.class);
-
-    /** The interval at which an instance starts a new bucket, publishes its calls, and checks what depends on time. */
+    /** The interval at which an active instance publishes and reports its calls. */
     static final Duration TICK = Duration.ofSeconds(1);
 
-    private static final long TICK_NANOS = TICK.toNanos();
+    static final long TICK_NANOS = TICK.toNanos();
 
-    /**
-     * The number of calls per second that are timed at least. If there are more, a share of them represents the others.
-     */
-    static final int TIMED_PER_SECOND = 1000;
-
-    private static final int MOST_PER_TIMED = 64;
-
-    /**
-     * The number of successive ticks at which an instance's calls must be too bad before it opens alone. The others may
-     * notice it as well.
-     */
-    private static final int TICKS_BEFORE_ALONE = 2;
+    private static final long NEVER = Long.MAX_VALUE;
 
     private final String name;
-    private final Key root;
-    private final RecipeContext context;
-    private final Ticker ticker;
-    private final Listeners<CircuitBreaker.Change> listeners;
-    private final SessionLoop sessions;
-    /** Replaces the timer of the session while there is none. */
-    private final Timer ticksWithoutSession;
-
+    private final BreakerEntries noEntries;
+    private final BreakerWatch watch;
+    private final CallbackLock lock;
+    private final Runnable onUse;
+    private final CircuitReports reports;
+    private final LocalCircuit local = new LocalCircuit();
+    private final CallPace pace = new CallPace();
     private final LongAdder rejected = new LongAdder();
-    private final CallSampler sampler = new CallSampler();
-    private final CallbackLock lock = new CallbackLock();
-    private final LocalCircuit local = new LocalCircuit(this::localChanged);
 
     private volatile CircuitBreakerOptions options;
     private volatile Gate gate;
-    private volatile long lastTickNanos;
 
-    private CallWindow window = new CallWindow();
-    private long windowSinceNanos;
+    /** See {@link #switchedNanos()}. */
+    private volatile long switchedNanos = Long.MIN_VALUE;
 
-    /** The connection to the shared state, or null while there is no session. */
+    // The calls of this instance.
+    private CallWindow window;
+    private CallTotals outsideWindow = CallTotals.NONE;
+    private CallTotals reported = CallTotals.NONE;
+    private int timedOneIn = 1;
+    private int pause = CallPace.INACTIVE;
+
+    /** The calls that opened the local circuit. They remain the vote of this instance until it closes. */
+    private RecentCalls openedBy = RecentCalls.NONE;
+
+    // The timer. An idle breaker has no ticks.
+    private Timer timer;
+    private volatile long tickNanos = NEVER;
+    private volatile long stepNanos = NEVER;
+
+    // The shared state, as last seen.
+    private @Nullable Session session;
     private @Nullable StateSync sync;
+    private boolean isShared;
+    private SharedState shared = SharedState.INITIAL;
+    private long stateCreateRevision;
+    private long stateSinceNanos;
+    private long overrideEndsNanos;
 
-    private boolean wasInSync;
-    private SharedState sharedState = SharedState.INITIAL;
-    private long stateRevision;
-    private long stateSeenNanos;
-    private long overrideSeenNanos;
-    private int ticksOver;
-    private long reportedRejections;
-    private @Nullable ManualOverride reportedOverride;
+    /** A state that this instance has entered and has yet to share. Until then, the local circuit decides. */
+    private @Nullable State proposal;
 
-    Circuit(String name, Key root, RecipeContext context, CircuitBreakerOptions options, Ticker ticker) {
+    /**
+     * Creates a circuit, which its first step connects.
+     *
+     * @param onUse runs under the lock when calls begin and end, and when the options change
+     */
+    Circuit(String name, Key root, BreakerWatch watch, CircuitBreakerOptions options, Runnable onUse) {
         this.name = name;
-        this.root = root;
-        this.context = context;
+        this.noEntries = new BreakerEntries(root);
+        this.watch = watch;
+        this.lock = watch.lock();
         this.options = options;
-        this.ticker = ticker;
-        String description = printable("circuit breaker '" + name + "'");
-        this.listeners = lock.newListeners(description, context.callbackExecutor());
-        this.sessions = new SessionLoop(context, this::locked, this::attach, failure -> tickWithoutSession());
-        this.ticksWithoutSession = new Timer(context, this::locked);
-        long now = nanos();
-        this.lastTickNanos = now;
-        this.windowSinceNanos = now;
-        this.gate = decide(now);
+        this.onUse = onUse;
+        this.reports = new CircuitReports(name, watch.context(), lock);
+        this.timer = watch.newTimer();
+        this.window = new CallWindow(options);
+        this.gate = decide(watch.nanos());
     }
 
-    // ---------------------------------------------------------------- calls
+    // ---------------------------------------------------------------- calls, on any thread
 
     Gate gate() {
         return gate;
     }
 
+    /** Returns the gate for a call. Starts the ticks of an idle breaker, and does the work of a missing timer. */
+    Gate gateForCall() {
+        Gate current = gate;
+        if (current.callDriven() && (tickNanos == NEVER || watch.nanos() >= stepNanos)) {
+            return lock.call(() -> {
+                startTicks(watch.nanos());
+                step();
+                return gate;
+            });
+        }
+        return current;
+    }
+
+    /** Opens the breaker for this instance, if its calls fail too often now. */
+    void judge(Gate current) {
+        if (current.override() == null
+                && OpeningDecision.opensAlone(current.window().read(options), options)) {
+            lock.run(this::step);
+        }
+    }
+
+    void countRejection() {
+        rejected.increment();
+    }
+
+    /** Returns a probe, or null if there is none for a call that has seen the given gate. */
+    Trial.@Nullable Probe takeProbe(Gate seen) {
+        return lock.call(() -> {
+            if (gate.way() != Gate.Way.PROBE || !seen.countsIn(gate)) {
+                return null;
+            }
+            long now = watch.nanos();
+            Trial.Probe probe = gate.authority() == Authority.CLUSTER
+                    ? requireNonNull(sync).permits().takeProbe(shared.circuitState(), now)
+                    : local.takeProbe(probes(), now, options);
+            if (probe != null) {
+                step();
+            }
+            return probe;
+        });
+    }
+
+    void endProbe(Trial.Probe probe, Gate entered, boolean hasFailed, boolean isSlow) {
+        lock.run(() -> {
+            long now = watch.nanos();
+            startTicks(now);
+            outsideWindow = outsideWindow.plus(new CallTotals(hasFailed ? 0 : 1, hasFailed ? 1 : 0, isSlow ? 1 : 0, 0));
+            if (probe.end(hasFailed, isSlow, now) && entered.countsIn(gate) && gate.override() == null) {
+                onRecovered(now);
+            }
+            step();
+        });
+    }
+
+    void releaseProbe(Trial.Probe probe) {
+        lock.run(() -> {
+            probe.release();
+            step();
+        });
+    }
+
+    /** Returns the awake time at which the breaker last began or ceased to let all calls pass, by its own decision. */
+    long switchedNanos() {
+        return switchedNanos;
+    }
+
+    // ---------------------------------------------------------------- the user's other methods, on any thread
+
     CircuitBreakerOptions options() {
         return options;
     }
 
-    long nanos() {
-        return ticker.nanos();
-    }
-
-    /** Returns the time by which calls are timed. */
-    long awakeNanos() {
-        return ticker.awakeNanos();
-    }
-
-    /** Returns whether to time a call that passes a gate and is no probe. */
-    boolean isTimed(Gate entered) {
-        return entered.times() && sampler.picks(entered.timedOneIn());
-    }
-
-    /** Runs an overdue tick, if there is no timer for it. */
-    void poke(long now) {
-        if (now - lastTickNanos >= TICK_NANOS) {
-            locked(() -> tick(now));
+    State state() {
+        if (gate.callDriven() && watch.nanos() >= stepNanos) {
+            lock.run(this::step);
         }
-    }
-
-    /** Counts a rejected call, and returns the exception for it. */
-    CircuitBreakerOpenException rejection(Gate by) {
-        rejected.increment();
-        long now = nanos();
-        if (by.authority() != Authority.CLUSTER && now >= by.dueNanos()) {
-            locked(() -> tick(now));
-        }
-        return new CircuitBreakerOpenException(
-                name, by.state(), by.authority(), by.epoch(), by.reason(), retryAfter(by, now));
-    }
-
-    /** Returns a probe, or null if there is none for this call. */
-    @Nullable
-    Probe takeProbe() {
-        return lock.call(() -> {
-            long now = nanos();
-            if (gate.way() != Gate.Way.PROBE) {
-                return null;
-            }
-            if (gate.authority() == Authority.CLUSTER) {
-                return sync == null ? null : sync.takeProbe(now);
-            }
-            LocalCircuit.Slot slot = local.take(now, options);
-            return slot == null ? null : new LocalProbe(slot);
-        });
+        return gate.state();
     }
 
     CircuitBreaker.View view() {
-        if (gate.callDriven()) {
-            poke(nanos());
-        }
         return lock.call(() -> {
-            long now = nanos();
-            Gate current = gate;
-            boolean passes = current.way() == Gate.Way.PASS || current.way() == Gate.Way.BYPASS;
+            State state = state();
+            if (tickNanos == NEVER) {
+                window.advance(watch.nanos());
+            }
             return new CircuitBreaker.View(
                     name,
-                    current.state(),
-                    current.authority(),
-                    sharedState.circuitState().epoch(),
-                    sync == null ? 0 : sync.revision(),
-                    Optional.ofNullable(sharedState.override()),
-                    window.counts(),
+                    state,
+                    gate.authority(),
+                    gate.epoch(),
+                    watch.revision(),
+                    Optional.ofNullable(shared.override()),
+                    window.read(options).counts(),
                     rejected.sum(),
-                    passes ? Optional.empty() : Optional.of(retryAfter(current, now)));
+                    gate.isClosed() ? Optional.empty() : Optional.of(retryAfter(gate)));
         });
     }
 
-    private static Duration retryAfter(Gate by, long now) {
-        return by.way() == Gate.Way.PROBE ? TICK : Duration.ofNanos(Math.max(0, by.dueNanos() - now));
-    }
-
-    // ---------------------------------------------------------------- sessions and options
-
-    void start() {
-        context.onClose(this::clientCloses);
-        locked(sessions::connect);
-    }
-
-    /** Passes the age of an override on to the successor of this instance. Does not wait for the backend. */
-    private CompletableFuture<Void> clientCloses() {
-        locked(() -> {
-            if (sync != null) {
-                sync.storeOverrideAge(nanos(), TICK);
-            }
-        });
-        return CompletableFuture.completedFuture(null);
+    Duration retryAfter(Gate by) {
+        return by.state() == State.HALF_OPEN ? TICK : Duration.ofNanos(Math.max(0, by.dueNanos() - watch.nanos()));
     }
 
     void reconfigure(CircuitBreakerOptions next) {
-        locked(() -> {
-            boolean switched = next.enabled() != options.enabled();
-            long now = nanos();
+        lock.run(() -> {
+            CircuitBreakerOptions before = options;
             options = next;
-            rotate(now);
-            if (switched) {
-                forgetCalls(now);
-                if (sync != null && !next.enabled()) {
-                    sync.withdraw();
-                }
+            if (next.enabled() != before.enabled()) {
+                forgetCalls(watch.nanos());
+            } else if (next.slidingWindowType() != before.slidingWindowType()
+                    || next.slidingWindowSize() != before.slidingWindowSize()) {
+                replaceWindow();
             }
-            update();
+            onUse.run();
+            step();
         });
     }
 
-    private void attach(Session session) {
-        if (sync == null) {
-            sessions.succeeded();
-            ticksWithoutSession.cancel();
-            sync = new StateSync(this, session, name, root);
-            sync.begin();
-            update();
-        }
-    }
-
-    /** Lets time pass for the listeners while there is no session. On a closed client, only calls drive the ticks. */
-    private void tickWithoutSession() {
-        if (sync != null || context.isClosed()) {
-            return;
-        }
-        ticksWithoutSession.set(TICK, () -> {
-            tickWithoutSession();
-            tick(nanos());
-            if (context.openSession() != null) {
-                // Another recipe has opened a session, so there is no reason to sit out the back-off.
-                sessions.connect();
-            }
+    void transitionTo(State next) {
+        lock.run(() -> {
+            long now = watch.nanos();
+            forgetCalls(now);
+            local.moveTo(next, now);
+            proposal = next;
+            onUse.run();
+            step();
+            switchedNanos = Long.MIN_VALUE;
         });
     }
 
     /** Adds a listener, which receives the current state first. */
     Subscription onChange(Consumer<? super CircuitBreaker.Change> listener) {
-        return lock.call(() -> listeners.add(listener, changeFrom(gate)));
+        return lock.call(() -> reports.addListener(listener, gate));
+    }
+
+    // ---------------------------------------------------------------- steps, under the lock
+
+    /** Does what the entries, the calls and the time require, and publishes the gate. Idempotent. */
+    void step() {
+        long now = watch.nanos();
+        BreakerEntries entries = watch.entriesOr(noEntries);
+        followSession(entries);
+        if (now >= stepNanos) {
+            stepNanos = NEVER;
+        }
+        if (now >= tickNanos) {
+            tick(now);
+        }
+        SharedState seen = watch.isCurrent() ? entries.sharedState() : null;
+        followSharedState(entries, seen, now);
+        advanceLocalCircuit(now);
+        if (sync != null && seen != null) {
+            if (sync.permits().advance(entries, seen, now)) {
+                onRecovered(now);
+            }
+            sync.step(entries, seen, now);
+        }
+        stepAt(Math.min(tickNanos, local.dueNanos(options)));
+        Gate before = gate;
+        Gate after = decide(now);
+        if (before.isClosed() != after.isClosed()) {
+            switchedNanos = watch.awakeNanos();
+        }
+        gate = after;
+        reports.onGate(before, after, shared.override());
+    }
+
+    /** Returns whether a time has come. If not, schedules a step for it. */
+    boolean isDue(long dueNanos, long now) {
+        if (now < dueNanos) {
+            stepAt(dueNanos);
+        }
+        return now >= dueNanos;
+    }
+
+    /** Schedules a step for the given time or earlier. On a closed client, the next call runs it. */
+    void stepAt(long dueNanos) {
+        if (dueNanos < stepNanos) {
+            stepNanos = dueNanos;
+            if (!watch.context().isClosed()) {
+                timer.set(Duration.ofNanos(dueNanos - watch.nanos()), () -> {
+                    stepNanos = NEVER;
+                    step();
+                });
+            }
+        }
+    }
+
+    private void followSession(BreakerEntries entries) {
+        if (session != watch.session()) {
+            session = watch.session();
+            sync = session == null ? null : new StateSync(this, watch, session, entries);
+            timer.cancel();
+            timer = watch.newTimer();
+            stepNanos = NEVER;
+        }
+    }
+
+    private void startTicks(long now) {
+        if (tickNanos == NEVER) {
+            // Each instance ticks at a moment of its own, so that they do not all publish at once.
+            tickNanos = now + 1 + watch.ownShare(TICK_NANOS, name.hashCode());
+            window.advance(now);
+            onUse.run();
+        }
+    }
+
+    private void tick(long now) {
+        window.addHangingCalls(watch.awakeNanos(), gate);
+        window.advance(now);
+        CallTotals totals = outsideWindow.plus(window.totals()).plus(new CallTotals(0, 0, 0, rejected.sum()));
+        CallTotals calls = totals.minus(reported);
+        reported = totals;
+        if (!calls.equals(CallTotals.NONE)) {
+            pace.onCalls(now);
+            reports.onCalls(calls);
+        }
+        timedOneIn = CallSampler.timedOneIn(calls.succeeded() + calls.failed());
+        pause = pace.pause(now);
+        if (sync != null) {
+            sync.publishSoon();
+        }
+        tickNanos = now + TICK_NANOS;
+        if (pause == CallPace.INACTIVE && !window.hasRunningCalls() && shared.override() == null) {
+            tickNanos = NEVER;
+            onUse.run();
+        }
     }
 
     // ---------------------------------------------------------------- the shared state
 
     /**
-     * Called when this instance has seen the shared state.
+     * Adopts the shared state, or continues alone from the last one.
      *
-     * @param createRevision the revision at which the state was created; 0 if it does not exist. It shows whether an
-     *     operator has deleted the state, after which the epochs start again
+     * @param seen null if the watch is not current, or this version does not understand the state
      */
-    void onSharedState(SharedState seen, long createRevision, long now) {
-        boolean isAnotherState = createRevision != 0 && stateRevision != 0 && createRevision != stateRevision;
-        boolean otherEpoch = isAnotherState
-                || seen.circuitState().epoch() != sharedState.circuitState().epoch();
-        stateRevision = createRevision;
-        if (otherEpoch) {
-            stateSeenNanos = now;
-            resetWindow(now);
+    private void followSharedState(BreakerEntries entries, @Nullable SharedState seen, long now) {
+        boolean wasShared = isShared;
+        if (seen != null) {
+            adopt(entries, seen, now);
         }
-        if (isAnotherState || seen.overrides() != sharedState.overrides()) {
-            overrideSeenNanos = now;
-            if (seen.override() != null && seen.override().mode() != ManualOverride.Mode.METRICS_ONLY) {
+        CircuitState state = shared.circuitState();
+        isShared = seen != null && sync != null && (state.isClosed() || !sync.isRefused(now));
+        if (isShared) {
+            if (proposal == state.state()
+                    && !state.isHalfOpen()
+                    && !requireNonNull(sync).isCommitting()) {
+                proposal = null;
+            }
+            if (proposal == null && !state.isClosed()) {
+                local.moveTo(State.CLOSED, now);
+            }
+        } else if (wasShared) {
+            if (proposal == null && !state.isClosed()) {
+                local.continueFrom(
+                        new CircuitState(State.OPEN, 0, state.round()), state.isOpen() ? stateSinceNanos : now);
+            }
+            proposal = null;
+        }
+    }
+
+    private void adopt(BreakerEntries entries, SharedState seen, long now) {
+        // The epochs start again after the state was deleted.
+        boolean isAnotherEntry = stateCreateRevision != 0 && stateCreateRevision != entries.stateCreateRevision();
+        CircuitState before = shared.circuitState();
+        CircuitState after = seen.circuitState();
+        if (isAnotherEntry || after.epoch() != before.epoch()) {
+            // If this instance has opened first, it does not wait twice.
+            boolean hasWaited =
+                    after.epoch() == before.epoch() + 1 && local.circuitState().isOpen();
+            stateSinceNanos = hasWaited ? local.sinceNanos() : entries.stateSeenNanos();
+        }
+        if (proposal == null && (isAnotherEntry || after.period() != before.period())) {
+            forgetCalls(now);
+        }
+        ManualOverride override = seen.override();
+        if (override != null && (isAnotherEntry || seen.overrides() != shared.overrides())) {
+            proposal = null;
+            startTicks(now);
+            if (override.mode() != ManualOverride.Mode.METRICS_ONLY) {
                 forgetCalls(now);
             }
         }
-        overrideSeenNanos = Math.min(overrideSeenNanos, now - seen.elapsed().toNanos());
-        sharedState = seen;
-        wasInSync = true;
-        if (otherEpoch || !(seen.circuitState() instanceof CircuitState.Closed)) {
-            local.reset(now);
-        }
-        update();
+        shared = seen;
+        stateCreateRevision = entries.stateCreateRevision();
+        overrideEndsNanos = entries.overrideEndsNanos();
     }
 
-    /** Called when this instance no longer sees the shared state. */
-    void detached(long now) {
-        if (!wasInSync) {
-            update();
-            return;
-        }
-        wasInSync = false;
-        if (sharedState.circuitState() instanceof CircuitState.Open open) {
-            local.openSince(open.round(), stateSeenNanos);
-        } else if (sharedState.circuitState() instanceof CircuitState.HalfOpen half) {
-            local.openSince(half.round(), now);
-        }
-        update();
-    }
-
-    /** Called when the session has ended. */
-    void ended(StateSync former) {
-        if (sync == former) {
-            sync = null;
-            detached(nanos());
-            sessions.connect();
+    void onClientClosing() {
+        if (sync != null && isShared) {
+            sync.storeOverrideAge(watch.entriesOr(noEntries), shared, watch.nanos());
         }
     }
 
-    /** Called once a second by the timer of the session, or by calls if there is no session. */
-    void tick(long now) {
-        lastTickNanos = now;
-        rotate(now);
-        local.advance(now, options);
-        if (sync != null) {
-            sync.tick(now);
-        }
-        evaluateAlone(now);
-        update();
+    /** Returns the time at which the shared open state is over for this instance. */
+    long waitEndsNanos() {
+        return stateSinceNanos + options.waitNanos(shared.circuitState().round());
     }
 
-    CallCounts counts() {
-        return window.counts();
+    @Nullable
+    State proposal() {
+        return proposal;
     }
 
-    long stateSeenNanos() {
-        return stateSeenNanos;
+    RecentCalls recentCalls() {
+        return local.circuitState().isClosed() ? window.read(options) : openedBy;
     }
 
-    /** Returns for how long the override has held, as far as this instance knows. */
-    Duration overrideAge(long now) {
-        return Duration.ofNanos(now - overrideSeenNanos);
+    /** Returns the {@linkplain CallPace#pause pause} as of the last tick. */
+    int pause() {
+        return pause;
     }
 
-    long overrideEndsNanos() {
-        ManualOverride override = sharedState.override();
-        return override == null
-                ? Long.MAX_VALUE
-                : overrideSeenNanos + Durations.capped(override.timeToLive()).toNanos();
+    /** Returns the most probes that this instance would make in a round of its own. */
+    int probes() {
+        return pace.isRare() ? 1 : options.permittedNumberOfCallsInHalfOpenState();
+    }
+
+    long secondsWithCalls() {
+        return pace.secondsWithCalls();
     }
 
     // ---------------------------------------------------------------- decisions
 
-    private void evaluateAlone(long now) {
-        boolean shared = seesTheSharedState();
-        boolean mayOpen = options.enabled()
-                && sharedState.override() == null
-                && local.circuitState() instanceof CircuitState.Closed;
-        if (!mayOpen || (shared && !(sharedState.circuitState() instanceof CircuitState.Closed))) {
-            ticksOver = 0;
+    private void advanceLocalCircuit(long now) {
+        if (local.advance(probes(), now, options)) {
+            onRecovered(now);
+        }
+        if (proposal == State.HALF_OPEN && local.circuitState().isOpen()) {
+            proposal = State.OPEN;
+        }
+        if (!local.circuitState().isClosed() || isOpenForAll() || overrideAt(now) != null) {
             return;
         }
-        if (!shared) {
-            if (OpeningDecision.isOver(window.counts(), options)) {
-                local.trip(now);
+        RecentCalls calls = window.read(options);
+        if (OpeningDecision.opensAlone(calls, options)) {
+            openedBy = calls;
+            local.moveTo(State.OPEN, now);
+            // The others learn of it at once, even if these are the first calls of this instance.
+            pause = pause == CallPace.INACTIVE && tickNanos != NEVER ? 1 : pause;
+            if (sync != null) {
+                sync.publishSoon();
             }
-            return;
-        }
-        ticksOver = requireNonNull(sync).decision().alone() ? ticksOver + 1 : 0;
-        if (ticksOver >= TICKS_BEFORE_ALONE) {
-            local.trip(now);
         }
     }
 
-    private boolean seesTheSharedState() {
-        return sync != null && sync.isInSync();
+    /** Closes the breaker after successful probes: for this instance at once, and for all with the next commit. */
+    private void onRecovered(long now) {
+        forgetCalls(now);
+        proposal = isOpenForAll() ? State.CLOSED : null;
     }
 
-    private void localChanged() {
-        if (local.circuitState() instanceof CircuitState.Closed) {
-            // The calls that opened the circuit would open it again.
-            resetWindow(nanos());
-        }
-        ticksOver = 0;
-    }
-
-    /** Forgets all calls, including those that are still running. */
+    /** Closes the local circuit and forgets all calls, including those that are still running. */
     private void forgetCalls(long now) {
-        resetWindow(now);
-        local.reset(now);
+        replaceWindow();
+        local.moveTo(State.CLOSED, now);
+        openedBy = RecentCalls.NONE;
+        proposal = null;
     }
 
-    private void resetWindow(long now) {
-        window = new CallWindow();
-        windowSinceNanos = now;
+    private void replaceWindow() {
+        outsideWindow = outsideWindow.plus(window.totals());
+        window = new CallWindow(options);
     }
 
-    private void rotate(long now) {
-        long seconds = (now - windowSinceNanos) / TICK_NANOS;
-        if (seconds > 0) {
-            reportCalls();
-            windowSinceNanos += seconds * TICK_NANOS;
-            window.advance(seconds, options.rollingWindow().toSeconds());
-        }
+    private boolean isOpenForAll() {
+        return isShared && proposal == null && !shared.circuitState().isClosed();
     }
 
-    /** Reports the calls of the second that ends. */
-    private void reportCalls() {
-        CallCounts counts = window.newest().counts();
-        long rejections = rejected.sum() - reportedRejections;
-        reportedRejections += rejections;
-        if (counts.calls() + rejections > 0) {
-            emit(new BreakerEvent.Calls(
-                    QuorateListener.Event.familyOf(name),
-                    counts.calls() - counts.failures(),
-                    counts.failures(),
-                    counts.slow(),
-                    rejections));
-        }
-    }
-
-    /** Publishes the gate that follows from the present state, and reports a change. */
-    void update() {
-        Gate before = gate;
-        gate = decide(nanos());
-        ManualOverride override = sharedState.override();
-        if (!before.sameStateAs(gate) || !Objects.equals(override, reportedOverride)) {
-            reportedOverride = override;
-            report(changeFrom(before));
-        }
-    }
-
-    private CircuitBreaker.Change changeFrom(Gate before) {
-        Gate now = gate;
-        return new CircuitBreaker.Change(
-                name,
-                before.state(),
-                now.state(),
-                now.authority(),
-                now.epoch(),
-                Optional.ofNullable(sharedState.override()));
-    }
-
-    private void report(CircuitBreaker.Change change) {
-        if (context.isClosed()) {
-            // Its callback executor takes no tasks.
-            return;
-        }
-        String reason = "decided by " + change.authority()
-                + change.override()
-                        .map(held -> ", overridden: " + held.reason())
-                        .orElse("");
-        if (change.from() != change.to()) {
-            lock.report(() -> log.info(
-                    "Circuit breaker '{}' is {} now, and was {}; {}", name, change.to(), change.from(), reason));
-        }
-        listeners.notify(change);
-        emit(new BreakerEvent.Changed(
-                QuorateListener.Event.familyOf(name), change.from(), change.to(), change.epoch(), reason));
-    }
-
-    private void emit(BreakerEvent event) {
-        if (!context.isClosed()) {
-            lock.report(() -> context.emit(event));
-        }
+    /** Returns the override that holds. Connected instances wait a moment for the commit that ends it for all. */
+    private @Nullable ManualOverride overrideAt(long now) {
+        return now - (isShared ? TICK_NANOS : 0) < overrideEndsNanos ? shared.override() : null;
     }
 
     private Gate decide(long now) {
         if (!options.enabled()) {
-            return gate(Gate.Way.BYPASS, State.CLOSED, Authority.INSTANCE, now);
+            return gate(Gate.Way.BYPASS, State.CLOSED, Authority.INSTANCE, 0, null);
         }
-        boolean shared = seesTheSharedState();
-        Authority alone = shared ? Authority.INSTANCE : Authority.DETACHED;
-        ManualOverride override = sharedState.override();
-        if (override != null && (shared || now < overrideEndsNanos())) {
-            return overridden(override, shared ? Authority.CLUSTER : alone);
+        Authority all = isShared ? Authority.CLUSTER : Authority.DETACHED;
+        Authority alone = isShared ? Authority.INSTANCE : Authority.DETACHED;
+        ManualOverride override = overrideAt(now);
+        if (override != null) {
+            return switch (override.mode()) {
+                case FORCED_OPEN -> gate(Gate.Way.REJECT, State.OPEN, all, overrideEndsNanos, override);
+                case DISABLED -> gate(Gate.Way.BYPASS, State.CLOSED, all, 0, override);
+                case METRICS_ONLY -> gate(Gate.Way.PASS, State.CLOSED, all, 0, override);
+            };
         }
-        if (shared && !(sharedState.circuitState() instanceof CircuitState.Closed)) {
-            return of(sharedState.circuitState(), Authority.CLUSTER, stateSeenNanos);
+        boolean isAhead = proposal != null || shared.override() != null;
+        if (isOpenForAll()) {
+            Gate.Way way = requireNonNull(sync).permits().isHeld() ? Gate.Way.PROBE : Gate.Way.REJECT;
+            return gate(way, shared.circuitState().state(), isAhead ? alone : all, waitEndsNanos(), null);
         }
-        if (local.circuitState() instanceof CircuitState.Closed) {
-            return of(local.circuitState(), shared ? Authority.CLUSTER : alone, now);
-        }
-        return of(local.circuitState(), alone, local.sinceNanos());
-    }
-
-    private Gate overridden(ManualOverride override, Authority authority) {
-        return switch (override.mode()) {
-            case FORCED_OPEN -> gate(Gate.Way.REJECT, State.OPEN, authority, overrideEndsNanos(), override.reason());
-            case DISABLED -> gate(Gate.Way.BYPASS, State.CLOSED, authority, 0);
-            case METRICS_ONLY -> gate(Gate.Way.PASS, State.CLOSED, authority, 0);
+        return switch (local.circuitState().state()) {
+            case CLOSED -> gate(Gate.Way.PASS, State.CLOSED, isAhead ? alone : all, 0, null);
+            case OPEN -> gate(Gate.Way.REJECT, State.OPEN, alone, local.dueNanos(options), null);
+            case HALF_OPEN -> gate(Gate.Way.PROBE, State.HALF_OPEN, alone, 0, null);
         };
     }
 
-    private Gate of(CircuitState circuitState, Authority authority, long sinceNanos) {
-        if (circuitState instanceof CircuitState.Open open) {
-            return gate(Gate.Way.REJECT, circuitState.state(), authority, sinceNanos + open.waitNanos(options));
-        }
-        return gate(
-                circuitState instanceof CircuitState.HalfOpen ? Gate.Way.PROBE : Gate.Way.PASS,
-                circuitState.state(),
-                authority,
-                sinceNanos);
-    }
-
-    private Gate gate(Gate.Way way, State state, Authority authority, long dueNanos) {
-        return gate(way, state, authority, dueNanos, null);
-    }
-
-    private Gate gate(Gate.Way way, State state, Authority authority, long dueNanos, @Nullable String reason) {
-        Duration slow = options.minimumResponseTime();
+    private Gate gate(
+            Gate.Way way, State state, Authority authority, long dueNanos, @Nullable ManualOverride override) {
+        Duration slow = options.slowCallDurationThreshold();
         return new Gate(
                 way,
                 state,
                 authority,
-                sharedState.circuitState().epoch(),
-                window.newest(),
-                slow.isZero() ? Long.MAX_VALUE : slow.toNanos(),
-                timedOneIn(window.callsOfLastSecond()),
+                shared.circuitState().epoch(),
+                window,
+                slow.isZero() ? NEVER : slow.toNanos(),
+                timedOneIn,
                 dueNanos,
-                reason,
-                sync == null);
-    }
-
-    /**
-     * Returns the largest power of two with which {@link #TIMED_PER_SECOND} calls are still timed, if the rate stays
-     * the same.
-     */
-    static int timedOneIn(long callsPerSecond) {
-        long share = Math.min(MOST_PER_TIMED, Math.max(1, callsPerSecond / TIMED_PER_SECOND));
-        return (int) Long.highestOneBit(share);
-    }
-
-    // ---------------------------------------------------------------- locking
-
-    void locked(Runnable action) {
-        lock.run(action);
-    }
-
-    /** A probe of the local circuit. */
-    private final class LocalProbe implements Probe {
-
-        private final LocalCircuit.Slot slot;
-
-        LocalProbe(LocalCircuit.Slot slot) {
-            this.slot = slot;
-        }
-
-        @Override
-        public void passed() {
-            locked(() -> {
-                local.passed(slot, nanos(), options);
-                update();
-            });
-        }
-
-        @Override
-        public void failed() {
-            locked(() -> {
-                local.failed(slot, nanos(), options);
-                update();
-            });
-        }
-
-        @Override
-        public void release() {
-            locked(() -> local.release(slot));
-        }
+                override,
+                options.enabled() && (sync == null || tickNanos == NEVER));
     }
 }

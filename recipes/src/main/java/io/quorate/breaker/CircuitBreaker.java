@@ -14,10 +14,12 @@ import io.quorate.internal.Printable;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHost;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,19 +31,23 @@ import org.jspecify.annotations.Nullable;
  * A circuit breaker that all instances of an application share: they count their calls together, and open, probe and
  * close together.
  *
- * <p><b>A call never waits for the backend.</b> It reads one volatile field and counts its outcome in memory. Each
- * instance publishes its sums at most once a second, and only if they have changed.
+ * <p><b>A call never waits for the backend.</b> It reads the state and counts its outcome in memory. Each instance
+ * publishes its sums once a second if they have changed, and at once when they open its breaker.
  *
- * <p><b>Opening.</b> The breaker opens for all instances when their calls within the rolling window reach the
- * {@linkplain CircuitBreakerOptions#requestVolumeThreshold() volume} and a
- * {@linkplain CircuitBreakerOptions#failureRatio() ratio}, and enough instances
- * {@linkplain CircuitBreakerOptions#minimumVotingInstances() exceed the ratio themselves}. The first instance that sees
- * this commits the new state, on the condition that the old state has not changed. If the calls of one instance fail
- * and those of most others succeed, the breaker opens for that instance alone.
+ * <p><b>Opening.</b> An instance opens for itself as soon as its own calls reach a
+ * {@linkplain CircuitBreakerOptions.Builder#failureRateThreshold rate} or
+ * {@linkplain CircuitBreakerOptions.Builder#consecutiveFailureThreshold fail in a row}. The breaker opens for all when
+ * the calls of all instances together do so, and {@linkplain CircuitBreakerOptions.Builder#minimumVotingInstances most
+ * instances} are affected.
  *
- * <p><b>Closing.</b> After {@link CircuitBreakerOptions#openCircuitDuration()} the breaker is half-open, and
- * {@link CircuitBreakerOptions#permittedProbes()} calls in the whole cluster pass as probes. If all succeed, the
- * breaker closes. The first that fails opens it again.
+ * <p><b>Closing.</b> After {@link CircuitBreakerOptions#waitDurationInOpenState()} the breaker is half-open, and
+ * {@linkplain CircuitBreakerOptions.Builder#permittedNumberOfCallsInHalfOpenState a few calls} of the whole cluster
+ * pass as probes. They close it or open it again.
+ *
+ * <p><b>Unused names.</b> About five minutes after the last instance has stopped calling, the breaker closes and its
+ * entries are deleted, unless it is overridden or still waits in the open state. After ten minutes without a call, the
+ * client forgets a breaker that has no listener and that the application does not refer to. It remembers the options of
+ * the first 1,000 names that have their own. If you have more, pass the options each time.
  *
  * <p><b>Without the backend</b> each instance continues from the last state that it saw and judges by its own calls;
  * {@link #view()} says so. When the instance sees the shared state again, that state counts. If it is closed and the
@@ -69,7 +75,7 @@ public interface CircuitBreaker {
      * @throws SessionClosedException if the client is closed
      */
     static CircuitBreaker of(RecipeHost host, String name) {
-        return BreakerRegistry.of(host).get(name);
+        return BreakerRegistry.of(host).get(name, null);
     }
 
     /**
@@ -82,22 +88,53 @@ public interface CircuitBreaker {
      * @throws SessionClosedException if the client is closed
      */
     static CircuitBreaker of(RecipeHost host, String name, CircuitBreakerOptions options) {
-        return BreakerRegistry.of(host).get(name, options);
+        return BreakerRegistry.of(host).get(name, requireNonNull(options, "options"));
     }
 
     /**
-     * Returns the breakers that a client has created so far, in no particular order. Sends no request.
+     * Returns the breakers that a client has created and not yet forgotten, in no particular order. Sends no request.
      *
      * @throws io.quorate.SessionClosedException if the client is closed
      */
     static List<CircuitBreaker> allOf(RecipeHost host) {
         host.context().ensureNotClosing();
-        return BreakerRegistry.of(host).all();
+        return List.copyOf(BreakerRegistry.of(host).all());
+    }
+
+    /**
+     * Reads the shared states before the client has its first breaker, which otherwise decides alone for a moment.
+     *
+     * @return completes on the callback executor when the client knows the states. It never completes while the backend
+     *     is down, so wait with a timeout. It fails with {@link SessionClosedException} if the client is closed
+     */
+    @ForAuthors
+    static CompletableFuture<Void> connect(RecipeHost host) {
+        try {
+            return host.context().onCallbackExecutor(BreakerRegistry.of(host).connect());
+        } catch (SessionClosedException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Returns a valid name for any string, such as a URL or a method signature. That is the string itself if it is
+     * valid. Otherwise it is a readable part and a hash, the same in all instances.
+     */
+    @ForAuthors
+    static String nameFor(String text) {
+        try {
+            BreakerEntries.rootOf(requireNonNull(text, "text"));
+            return text;
+        } catch (InvalidKeyException e) {
+            String readable = text.substring(0, Math.min(text.length(), 100)).replaceAll("\\W", "_");
+            return readable + "-" + UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     /**
      * Watches what the instances of each circuit breaker share: its state, and the calls of each instance. The state
-     * maps the names of the breakers that were ever open or have calls. For tools, which need no breaker of their own.
+     * maps the names of the breakers that have calls or an override, or were open lately. For tools, which need no
+     * breaker of their own.
      *
      * @throws SessionClosedException if the client is closed
      */
@@ -113,7 +150,10 @@ public interface CircuitBreaker {
     /** Returns the options by which this instance judges. */
     CircuitBreakerOptions options();
 
-    /** Replaces the options of this instance, from the next call on. Keeps the counts. Does not wait. */
+    /**
+     * Replaces the options of this instance, from the next call on. Keeps the counts, unless the sliding window
+     * changes. Does not wait.
+     */
     void reconfigure(CircuitBreakerOptions options);
 
     /**
@@ -121,6 +161,18 @@ public interface CircuitBreaker {
      * operation.
      */
     View view();
+
+    /** Returns the state that decides about the calls of this instance. Costs no backend operation. */
+    State state();
+
+    /**
+     * Changes the state and forgets the calls: for this instance at once, and for all instances in the background. The
+     * breaker then decides by itself again. An override still takes precedence. Does not wait, and works without the
+     * backend.
+     *
+     * @param state with {@link State#HALF_OPEN}, this instance probes without a permit and shares the result
+     */
+    void transitionTo(State state);
 
     /**
      * Makes a call, unless the breaker rejects it.
@@ -133,8 +185,8 @@ public interface CircuitBreaker {
 
     /**
      * Makes an asynchronous call, unless the breaker rejects it. The returned future completes on the thread that
-     * completes the call. It also fails if the breaker rejects the call or the supplier throws. Cancelling it does not
-     * cancel the call.
+     * completes the call. It also fails if the breaker rejects the call or the supplier throws. If you cancel it or end
+     * it with {@link CompletableFuture#orTimeout}, the call continues, but counts as having failed with that exception.
      */
     <T extends @Nullable Object> CompletableFuture<T> executeAsync(Supplier<? extends CompletionStage<T>> call);
 
@@ -226,10 +278,11 @@ public interface CircuitBreaker {
         /** All instances: the state is the shared one. */
         CLUSTER,
         /**
-         * This instance alone, because its own calls fail and those of most others do not. The shared state is closed.
+         * This instance alone, because its own calls fail and those of most others do not. Also for the moment until it
+         * has shared a change.
          */
         INSTANCE,
-        /** This instance alone, because it cannot see the shared state. */
+        /** This instance alone, because it cannot see or change the shared state. */
         DETACHED
     }
 
@@ -242,7 +295,7 @@ public interface CircuitBreaker {
      * @param epoch the number of the shared state as last seen, which rises by one with each change
      * @param revision the revision of the newest shared state that this instance saw; 0 if it saw none
      * @param override the override as last seen, if there is one
-     * @param window the calls of this instance within the rolling window
+     * @param window the calls of this instance within the sliding window
      * @param rejected the number of calls that this instance has rejected
      * @param retryAfter the time until a call may pass again; empty if calls pass
      */
@@ -267,8 +320,8 @@ public interface CircuitBreaker {
      *
      * @param calls all calls that ended and count; at least {@code failures} and at least {@code slow}
      * @param failures the calls that failed
-     * @param slow the calls that took longer than the minimum response time, whether they failed or not. An estimate if
-     *     there are thousands of calls a second
+     * @param slow the calls that took longer than the threshold for slow calls, whether they failed or not. An estimate
+     *     if there are thousands of calls a second
      */
     record CallCounts(long calls, long failures, long slow) {
 

@@ -8,16 +8,19 @@ import io.quorate.config.ConfigEntries;
 import io.quorate.internal.PlainText;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Properties;
-import java.util.concurrent.CancellationException;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a circuit breaker judges calls.
+ * How a circuit breaker judges calls. An option that Resilience4j has too bears the same name and unit here.
  *
  * <p>All options except the predicates can also be set as text, from a {@linkplain Builder#properties(Properties)
  * properties file} or a {@linkplain #codec() live configuration}. Many threads may call the predicates at the same
@@ -27,11 +30,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CircuitBreakerOptions {
 
-    /** The largest value of {@link #permittedProbes()}. */
-    public static final int MAX_PROBES = 60;
+    /** The unit of a sliding window's size. */
+    public enum SlidingWindowType {
+        /** The window holds the latest calls, however old they are. */
+        COUNT_BASED,
+        /** The window holds the calls of the latest seconds. */
+        TIME_BASED
+    }
 
-    private static final Duration MIN_WINDOW = Duration.ofSeconds(2);
-    private static final Duration MAX_WINDOW = Duration.ofMinutes(5);
+    private static final int DEFAULT_WINDOW = 100;
+    private static final int MAX_WINDOW = 1_000_000;
+    private static final int MAX_WAITS = 32;
     private static final Duration MIN_TIME = Duration.ofMillis(1);
     private static final Duration MAX_TIME = Duration.ofDays(365);
 
@@ -41,18 +50,20 @@ public final class CircuitBreakerOptions {
     private CircuitBreakerOptions(Builder from) {
         this.values = new Builder(from);
         List<String> problems = new ArrayList<>(from.problems);
-        checkCount(problems, "requestVolumeThreshold", values.requestVolumeThreshold, 1, Integer.MAX_VALUE);
-        checkRatio(problems, "failureRatio", values.failureRatio);
-        checkTime(problems, "minimumResponseTime", values.minimumResponseTime, Duration.ZERO, MAX_TIME);
-        checkRatio(problems, "slowRatio", values.slowRatio);
-        checkTime(problems, "openCircuitDuration", values.openCircuitDuration, MIN_TIME, MAX_TIME);
-        checkTime(problems, "sleepWindow", values.sleepWindow, MIN_TIME, MAX_TIME);
-        checkCount(problems, "permittedProbes", values.permittedProbes, 1, MAX_PROBES);
+        checkCount(problems, "minimumNumberOfCalls", values.minimumNumberOfCalls, 1, Integer.MAX_VALUE);
+        checkRate(problems, "failureRateThreshold", values.failureRateThreshold);
+        checkTime(problems, "slowCallDurationThreshold", values.slowCallDurationThreshold, Duration.ZERO, MAX_TIME);
+        checkRate(problems, "slowCallRateThreshold", values.slowCallRateThreshold);
+        values.waits.forEach(wait -> checkTime(problems, "waitDurationInOpenState", wait, MIN_TIME, MAX_TIME));
+        checkCount(
+                problems,
+                "permittedNumberOfCallsInHalfOpenState",
+                values.permittedNumberOfCallsInHalfOpenState,
+                1,
+                Integer.MAX_VALUE);
         checkTime(problems, "probeTimeout", values.probeTimeout, MIN_TIME, MAX_TIME);
-        checkTime(problems, "rollingWindow", values.rollingWindow, MIN_WINDOW, MAX_WINDOW);
-        if (!values.rollingWindow.equals(Duration.ofSeconds(values.rollingWindow.toSeconds()))) {
-            problems.add("rollingWindow is in whole seconds, but is " + values.rollingWindow);
-        }
+        checkCount(problems, "slidingWindowSize", slidingWindowSize(), 1, MAX_WINDOW);
+        checkCount(problems, "consecutiveFailureThreshold", values.consecutiveFailureThreshold, 0, Integer.MAX_VALUE);
         checkCount(problems, "minimumVotingInstances", values.minimumVotingInstances, 0, Integer.MAX_VALUE);
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(printable(String.join("; ", problems)));
@@ -74,39 +85,52 @@ public final class CircuitBreakerOptions {
         return values.enabled;
     }
 
-    /** Returns the value of {@link Builder#requestVolumeThreshold}. */
-    public int requestVolumeThreshold() {
-        return values.requestVolumeThreshold;
+    /** Returns the value of {@link Builder#failureRateThreshold}. */
+    public double failureRateThreshold() {
+        return values.failureRateThreshold;
     }
 
-    /** Returns the value of {@link Builder#failureRatio}. */
-    public double failureRatio() {
-        return values.failureRatio;
+    /** Returns the value of {@link Builder#consecutiveFailureThreshold}. */
+    public int consecutiveFailureThreshold() {
+        return values.consecutiveFailureThreshold;
     }
 
-    /** Returns the value of {@link Builder#minimumResponseTime}. */
-    public Duration minimumResponseTime() {
-        return values.minimumResponseTime;
+    /** Returns the value of {@link Builder#minimumNumberOfCalls}. */
+    public int minimumNumberOfCalls() {
+        return isCountBased()
+                ? Math.min(values.minimumNumberOfCalls, slidingWindowSize())
+                : values.minimumNumberOfCalls;
     }
 
-    /** Returns the value of {@link Builder#slowRatio}. */
-    public double slowRatio() {
-        return values.slowRatio;
+    /** Returns the value of {@link Builder#slidingWindowType}. */
+    public SlidingWindowType slidingWindowType() {
+        return values.slidingWindowType;
     }
 
-    /** Returns the value of {@link Builder#openCircuitDuration}. */
-    public Duration openCircuitDuration() {
-        return values.openCircuitDuration;
+    /** Returns the value of {@link Builder#slidingWindowSize}. */
+    public int slidingWindowSize() {
+        int needed = isCountBased() ? Math.min(MAX_WINDOW, values.minimumNumberOfCalls) : 0;
+        return values.slidingWindowSize.orElse(Math.max(DEFAULT_WINDOW, needed));
     }
 
-    /** Returns the value of {@link Builder#sleepWindow}. */
-    public Duration sleepWindow() {
-        return values.sleepWindow;
+    /** Returns the value of {@link Builder#slowCallDurationThreshold}. */
+    public Duration slowCallDurationThreshold() {
+        return values.slowCallDurationThreshold;
     }
 
-    /** Returns the value of {@link Builder#permittedProbes}. */
-    public int permittedProbes() {
-        return values.permittedProbes;
+    /** Returns the value of {@link Builder#slowCallRateThreshold}. */
+    public double slowCallRateThreshold() {
+        return values.slowCallRateThreshold;
+    }
+
+    /** Returns the value of {@link Builder#waitDurationInOpenState}. */
+    public Duration waitDurationInOpenState() {
+        return values.waits.get(0);
+    }
+
+    /** Returns the value of {@link Builder#permittedNumberOfCallsInHalfOpenState}. */
+    public int permittedNumberOfCallsInHalfOpenState() {
+        return values.permittedNumberOfCallsInHalfOpenState;
     }
 
     /** Returns the value of {@link Builder#probeTimeout}. */
@@ -114,29 +138,33 @@ public final class CircuitBreakerOptions {
         return values.probeTimeout;
     }
 
-    /** Returns the value of {@link Builder#rollingWindow}. */
-    public Duration rollingWindow() {
-        return values.rollingWindow;
-    }
-
     /** Returns the value of {@link Builder#minimumVotingInstances}. */
     public int minimumVotingInstances() {
         return values.minimumVotingInstances;
     }
 
-    /** Returns the value of {@link Builder#failureException}. */
-    public Predicate<? super Throwable> failureException() {
-        return values.failureException;
+    /** Returns the value of {@link Builder#recordException}. */
+    public Predicate<? super Throwable> recordException() {
+        return values.recordException;
     }
 
-    /** Returns the value of {@link Builder#ignoredException}. */
-    public Predicate<? super Throwable> ignoredException() {
-        return values.ignoredException;
+    /** Returns the value of {@link Builder#ignoreException}. */
+    public Predicate<? super Throwable> ignoreException() {
+        return values.ignoreException;
     }
 
-    /** Returns the value of {@link Builder#failureResult}. */
-    public Predicate<Object> failureResult() {
-        return values.failureResult;
+    /** Returns the value of {@link Builder#recordResult}. */
+    public Predicate<Object> recordResult() {
+        return values.recordResult;
+    }
+
+    private boolean isCountBased() {
+        return values.slidingWindowType == SlidingWindowType.COUNT_BASED;
+    }
+
+    /** Returns how long the breaker stays open after a number of failed rounds. */
+    long waitNanos(int round) {
+        return values.waits.get(Math.min(round, values.waits.size() - 1)).toNanos();
     }
 
     /**
@@ -167,9 +195,9 @@ public final class CircuitBreakerOptions {
         }
     }
 
-    private static void checkRatio(List<String> problems, String name, double value) {
-        if (!(value > 0 && value <= 1)) {
-            problems.add(name + " must be above 0 and at most 1, but is " + value);
+    private static void checkRate(List<String> problems, String name, double value) {
+        if (!(value >= 1 && value <= 100)) {
+            problems.add(name + " must be a percentage between 1 and 100, but is " + value);
         }
     }
 
@@ -190,59 +218,56 @@ public final class CircuitBreakerOptions {
         return asList().hashCode();
     }
 
+    /** Predicates cannot be compared: a lambda that captures a variable is another object each time. */
+    @SuppressWarnings("ReferenceEquality") // Only a shortcut.
+    boolean equalsWithoutPredicates(CircuitBreakerOptions other) {
+        return this == other || withoutPredicates().equals(other.withoutPredicates());
+    }
+
     private List<Object> asList() {
-        return List.of(
-                values.enabled,
-                values.requestVolumeThreshold,
-                values.failureRatio,
-                values.minimumResponseTime,
-                values.slowRatio,
-                values.openCircuitDuration,
-                values.sleepWindow,
-                values.permittedProbes,
-                values.probeTimeout,
-                values.rollingWindow,
-                values.minimumVotingInstances,
-                values.failureException,
-                values.ignoredException,
-                values.failureResult);
+        return List.of(withoutPredicates(), values.recordException, values.ignoreException, values.recordResult);
+    }
+
+    private Map<String, Object> withoutPredicates() {
+        Map<String, Object> byName = new LinkedHashMap<>();
+        byName.put("enabled", enabled());
+        byName.put("failureRateThreshold", failureRateThreshold());
+        byName.put("consecutiveFailureThreshold", consecutiveFailureThreshold());
+        byName.put("minimumNumberOfCalls", minimumNumberOfCalls());
+        byName.put("slidingWindowType", slidingWindowType());
+        byName.put("slidingWindowSize", slidingWindowSize());
+        byName.put("slowCallDurationThreshold", slowCallDurationThreshold());
+        byName.put("slowCallRateThreshold", slowCallRateThreshold());
+        byName.put("waitDurationInOpenState", values.waits);
+        byName.put("permittedNumberOfCallsInHalfOpenState", permittedNumberOfCallsInHalfOpenState());
+        byName.put("probeTimeout", probeTimeout());
+        byName.put("minimumVotingInstances", minimumVotingInstances());
+        return byName;
     }
 
     @Override
     public String toString() {
-        return "CircuitBreakerOptions[enabled=" + values.enabled + ", requestVolumeThreshold="
-                + values.requestVolumeThreshold
-                + ", failureRatio=" + values.failureRatio + ", minimumResponseTime=" + values.minimumResponseTime
-                + ", slowRatio="
-                + values.slowRatio + ", openCircuitDuration=" + values.openCircuitDuration + ", sleepWindow="
-                + values.sleepWindow
-                + ", permittedProbes=" + values.permittedProbes + ", probeTimeout=" + values.probeTimeout
-                + ", rollingWindow="
-                + values.rollingWindow + ", minimumVotingInstances=" + values.minimumVotingInstances
-                + ", failureException="
-                + values.failureException + ", ignoredException=" + values.ignoredException + ", failureResult="
-                + values.failureResult
-                + "]";
+        return "CircuitBreakerOptions" + withoutPredicates();
     }
 
     /** Collects options. Not thread-safe. */
     public static final class Builder {
 
         private boolean enabled = true;
-        private int requestVolumeThreshold = 20;
-        private double failureRatio = 0.5;
-        private Duration minimumResponseTime = Duration.ZERO;
-        private double slowRatio = 0.5;
-        private Duration openCircuitDuration = Duration.ofSeconds(5);
-        private Duration sleepWindow = Duration.ofSeconds(5);
-        private int permittedProbes = 3;
-        private Duration probeTimeout = Duration.ofSeconds(10);
-        private Duration rollingWindow = Duration.ofSeconds(10);
+        private double failureRateThreshold = 50;
+        private int consecutiveFailureThreshold = 10;
+        private int minimumNumberOfCalls = 20;
+        private SlidingWindowType slidingWindowType = SlidingWindowType.COUNT_BASED;
+        private OptionalInt slidingWindowSize = OptionalInt.empty();
+        private Duration slowCallDurationThreshold = Duration.ZERO;
+        private double slowCallRateThreshold = 50;
+        private List<Duration> waits = List.of(Duration.ofSeconds(5));
+        private int permittedNumberOfCallsInHalfOpenState = 10;
+        private Duration probeTimeout = Duration.ofSeconds(3);
         private int minimumVotingInstances = 0;
-        private Predicate<? super Throwable> failureException = failure -> true;
-        private Predicate<? super Throwable> ignoredException =
-                failure -> failure instanceof InterruptedException || failure instanceof CancellationException;
-        private Predicate<Object> failureResult = result -> false;
+        private Predicate<? super Throwable> recordException = failure -> true;
+        private Predicate<? super Throwable> ignoreException = failure -> false;
+        private Predicate<Object> recordResult = result -> false;
 
         /** The properties that could not be read. */
         private final List<String> problems = new ArrayList<>();
@@ -251,19 +276,20 @@ public final class CircuitBreakerOptions {
 
         private Builder(Builder from) {
             this.enabled = from.enabled;
-            this.requestVolumeThreshold = from.requestVolumeThreshold;
-            this.failureRatio = from.failureRatio;
-            this.minimumResponseTime = from.minimumResponseTime;
-            this.slowRatio = from.slowRatio;
-            this.openCircuitDuration = from.openCircuitDuration;
-            this.sleepWindow = from.sleepWindow;
-            this.permittedProbes = from.permittedProbes;
+            this.failureRateThreshold = from.failureRateThreshold;
+            this.consecutiveFailureThreshold = from.consecutiveFailureThreshold;
+            this.minimumNumberOfCalls = from.minimumNumberOfCalls;
+            this.slidingWindowType = from.slidingWindowType;
+            this.slidingWindowSize = from.slidingWindowSize;
+            this.slowCallDurationThreshold = from.slowCallDurationThreshold;
+            this.slowCallRateThreshold = from.slowCallRateThreshold;
+            this.waits = from.waits;
+            this.permittedNumberOfCallsInHalfOpenState = from.permittedNumberOfCallsInHalfOpenState;
             this.probeTimeout = from.probeTimeout;
-            this.rollingWindow = from.rollingWindow;
             this.minimumVotingInstances = from.minimumVotingInstances;
-            this.failureException = from.failureException;
-            this.ignoredException = from.ignoredException;
-            this.failureResult = from.failureResult;
+            this.recordException = from.recordException;
+            this.ignoreException = from.ignoreException;
+            this.recordResult = from.recordResult;
         }
 
         /** Sets whether the breaker does anything. If not, every call of this instance passes uncounted. */
@@ -272,113 +298,146 @@ public final class CircuitBreakerOptions {
             return this;
         }
 
+        /** Sets the percentage of failed calls at which the breaker opens; 1 to 100, 50 by default. */
+        public Builder failureRateThreshold(double value) {
+            this.failureRateThreshold = value;
+            return this;
+        }
+
         /**
-         * Sets how many calls all instances together must have made within the rolling window before the ratios count;
-         * 1 or more, 20 by default. For an instance that opens by itself, only its own calls count.
+         * Sets how many calls of an instance must fail in a row to open the breaker, whatever the rate; 10 by default,
+         * 0 for never. Slow calls count likewise. The breaker also opens if the latest calls of two thirds of the
+         * active instances have failed, and add up to both this number and {@link #minimumNumberOfCalls}.
          */
-        public Builder requestVolumeThreshold(int value) {
-            this.requestVolumeThreshold = value;
-            return this;
-        }
-
-        /** Sets the share of failures at which the breaker opens; above 0, at most 1, 0.5 by default. */
-        public Builder failureRatio(double value) {
-            this.failureRatio = value;
+        public Builder consecutiveFailureThreshold(int value) {
+            this.consecutiveFailureThreshold = value;
             return this;
         }
 
         /**
-         * Sets the time after which a call counts as slow. The default zero stands for never, which saves two readings
-         * of the clock with each call that is timed. The breaker times each probe. Of the other calls it times all
-         * while an instance makes less than two thousand a second, and otherwise a random share of at least a thousand
-         * a second, which counts for all.
+         * Sets how many calls the windows of all instances together must hold before the breaker may open; 1 or more,
+         * 20 by default. For an instance that opens by itself, only its own calls count. The size of a count-based
+         * window caps the number.
          */
-        public Builder minimumResponseTime(Duration value) {
-            this.minimumResponseTime = requireNonNull(value, "minimumResponseTime");
+        public Builder minimumNumberOfCalls(int value) {
+            this.minimumNumberOfCalls = value;
             return this;
         }
 
-        /** Sets the share of slow calls at which the breaker opens; above 0, at most 1, 0.5 by default. */
-        public Builder slowRatio(double value) {
-            this.slowRatio = value;
-            return this;
-        }
-
-        /** Sets how long the breaker stays open before the first round of probes; positive, 5 seconds by default. */
-        public Builder openCircuitDuration(Duration value) {
-            this.openCircuitDuration = requireNonNull(value, "openCircuitDuration");
+        /** Sets whether the size of the window is in calls, which is the default, or in seconds. */
+        public Builder slidingWindowType(SlidingWindowType value) {
+            this.slidingWindowType = requireNonNull(value, "slidingWindowType");
             return this;
         }
 
         /**
-         * Sets how long the breaker stays open after a round of probes that failed; positive, 5 seconds by default.
-         * Each further round doubles it, up to sixteenfold.
+         * Sets how many of its latest calls or seconds each instance judges; 1 to 1,000,000. The default is 100, or the
+         * minimum number of calls if a count-based window needs that.
          */
-        public Builder sleepWindow(Duration value) {
-            this.sleepWindow = requireNonNull(value, "sleepWindow");
+        public Builder slidingWindowSize(int value) {
+            this.slidingWindowSize = OptionalInt.of(value);
             return this;
         }
 
         /**
-         * Sets how many calls of the whole cluster pass as probes of one round, all of which must succeed; 1 to
-         * {@value #MAX_PROBES}, 3 by default.
+         * Sets the time after which a call counts as slow, even if it never ends. The default zero stands for never,
+         * which saves two readings of the clock. The breaker times each probe. Of the other calls it times all while an
+         * instance makes less than two thousand a second, and otherwise a random share of at least a thousand a second,
+         * which counts for all.
          */
-        public Builder permittedProbes(int value) {
-            this.permittedProbes = value;
+        public Builder slowCallDurationThreshold(Duration value) {
+            this.slowCallDurationThreshold = requireNonNull(value, "slowCallDurationThreshold");
+            return this;
+        }
+
+        /** Sets the percentage of slow calls at which the breaker opens; 1 to 100, 50 by default. */
+        public Builder slowCallRateThreshold(double value) {
+            this.slowCallRateThreshold = value;
+            return this;
+        }
+
+        /** Sets how long the breaker stays open before each round of probes; positive, 5 seconds by default. */
+        public Builder waitDurationInOpenState(Duration value) {
+            this.waits = List.of(requireNonNull(value, "waitDurationInOpenState"));
             return this;
         }
 
         /**
-         * Sets how long a probe may take before it counts as failed, and after which an unused permit is free again;
-         * positive, 10 seconds by default.
+         * Sets a wait that depends on the round, such as an exponential back-off. It replaces
+         * {@link #waitDurationInOpenState}.
+         *
+         * @param value this method calls it for the rounds 1 to 32; later rounds repeat the last wait. A wait is at
+         *     most 365 days
+         */
+        public Builder waitIntervalFunctionInOpenState(IntFunction<Duration> value) {
+            requireNonNull(value, "waitIntervalFunctionInOpenState");
+            this.waits = IntStream.rangeClosed(1, MAX_WAITS)
+                    .mapToObj(value)
+                    .map(wait -> wait.compareTo(MAX_TIME) > 0 ? MAX_TIME : wait)
+                    .toList();
+            return this;
+        }
+
+        /**
+         * Sets how many calls of the whole cluster pass at most as the probes of one round; 1 or more, 10 by default.
+         *
+         * <p>One instance probes, or up to three if calls are rare. Each begins with a single call, whose failure opens
+         * the breaker again. After a success, its calls of the next second follow, and their rates decide.
+         */
+        public Builder permittedNumberOfCallsInHalfOpenState(int value) {
+            this.permittedNumberOfCallsInHalfOpenState = value;
+            return this;
+        }
+
+        /**
+         * Sets how long the breaker waits for a probe before it counts a failure; positive, 3 seconds by default. The
+         * call continues. If it succeeds later and is not slow, the breaker closes then.
          */
         public Builder probeTimeout(Duration value) {
             this.probeTimeout = requireNonNull(value, "probeTimeout");
             return this;
         }
 
-        /** Sets how long a call counts; whole seconds, 2 seconds to 5 minutes, 10 seconds by default. */
-        public Builder rollingWindow(Duration value) {
-            this.rollingWindow = requireNonNull(value, "rollingWindow");
-            return this;
-        }
-
         /**
-         * Sets how many instances must exceed a ratio themselves before the breaker opens for all. The default 0 stands
-         * for the majority of the instances that make calls. An instance that sees no calls of others then waits a
-         * second for theirs; 1 avoids that.
+         * Sets how many instances must reach a threshold themselves before the breaker opens for all. The default 0
+         * stands for the majority of the active instances. An instance that has just begun to call then waits a second
+         * for the calls of others.
+         *
+         * <p>An instance is active for 10 seconds after a call. If its calls are rare, it is active for four times its
+         * longest recent pause, up to 5 minutes.
          */
         public Builder minimumVotingInstances(int value) {
             this.minimumVotingInstances = value;
             return this;
         }
 
-        /** Sets which exceptions count as failures; the others count as successes. */
-        public Builder failureException(Predicate<? super Throwable> value) {
-            this.failureException = requireNonNull(value, "failureException");
+        /** Sets which exceptions count as failures; the others count as successes. By default all do. */
+        public Builder recordException(Predicate<? super Throwable> value) {
+            this.recordException = requireNonNull(value, "recordException");
             return this;
         }
 
         /**
-         * Sets which exceptions do not count at all; this predicate is asked first. By default these are interrupts and
-         * cancellations.
+         * Sets which exceptions do not count at all; this predicate is asked first. By default all count, also
+         * interrupts and cancellations, because that is how callers give up on a service that hangs.
          */
-        public Builder ignoredException(Predicate<? super Throwable> value) {
-            this.ignoredException = requireNonNull(value, "ignoredException");
+        public Builder ignoreException(Predicate<? super Throwable> value) {
+            this.ignoreException = requireNonNull(value, "ignoreException");
             return this;
         }
 
-        /** Sets which results count as failures. */
-        public Builder failureResult(Predicate<Object> value) {
-            this.failureResult = requireNonNull(value, "failureResult");
+        /** Sets which results count as failures. By default none does. */
+        public Builder recordResult(Predicate<Object> value) {
+            this.recordResult = requireNonNull(value, "recordResult");
             return this;
         }
 
         /**
-         * Sets the options that a map names, such as {@code failureRatio=0.3} and {@code openCircuitDuration=5s}. The
-         * name may have another spelling, such as {@code failure-ratio}. A duration is a number with one of the units
-         * {@code ms}, {@code s}, {@code m} and {@code h}, or has the form of {@link Duration#parse}. {@link #build()}
-         * reports unknown names and values that cannot be read.
+         * Sets the options that a map names, such as {@code failureRateThreshold=30} and
+         * {@code waitDurationInOpenState=5s}. The name may have another spelling, such as
+         * {@code failure-rate-threshold}. A duration is a number with one of the units {@code ms}, {@code s}, {@code m}
+         * and {@code h}, or has the form of {@link Duration#parse}. {@link #build()} reports unknown names and values
+         * that cannot be read.
          */
         public Builder properties(Map<String, String> values) {
             return read(ConfigEntries.ofText(PlainText.properties(values)));

@@ -1,134 +1,46 @@
 package io.quorate.breaker;
 
 import io.quorate.breaker.CircuitBreaker.State;
-import java.time.Duration;
-import java.util.Optional;
 
 /**
- * The state of a circuit, shared or local, and the one function that changes it.
+ * The state of a circuit, shared or local.
  *
  * <pre>
- *            ThresholdCrossed              WaitOver
- *   Closed ───────────────────▶ Open ─────────────────▶ HalfOpen
- *     ▲                          ▲        ProbeFailed      │  │ ProbePassed, but not the last
- *     │                          └──────────(round+1)──────┘  └──▶ HalfOpen, one slot less
- *     └─────────────────────── ProbePassed, the last ──────┘
+ *           calls fail           the wait is over
+ *   CLOSED ────────────▶ OPEN ─────────────────────▶ HALF_OPEN
+ *     ▲                  │  ▲       probes fail        │  │
+ *     │                  │  └──────── round + 1 ───────┘  │
+ *     └──────────────────┴─── probes succeed ─────────────┘
  * </pre>
+ *
+ * @param epoch the number of this state, which rises by one with each change
+ * @param round the number of rounds of probes that have failed since the circuit was closed
  */
-sealed interface CircuitState {
+record CircuitState(State state, long epoch, int round) {
 
     /** The state of a new breaker. */
-    CircuitState INITIAL = new Closed(0);
+    static final CircuitState INITIAL = new CircuitState(State.CLOSED, 0, 0);
 
-    /** Returns the number of this state, which rises by one with each change of state. */
-    long epoch();
-
-    /** Returns the state as users see it. */
-    State state();
-
-    /**
-     * Calls pass.
-     *
-     * @param epoch the number of the state
-     */
-    record Closed(long epoch) implements CircuitState {
-        @Override
-        public State state() {
-            return State.CLOSED;
-        }
+    /** Returns the state after a change. */
+    CircuitState to(State next) {
+        boolean hasFailed = state == State.HALF_OPEN && next == State.OPEN && round < Integer.MAX_VALUE;
+        return new CircuitState(next, epoch + 1, next == State.CLOSED ? 0 : round + (hasFailed ? 1 : 0));
     }
 
-    /**
-     * Calls are rejected.
-     *
-     * @param epoch the number of the state
-     * @param round the number of rounds of probes that have failed since the circuit was closed
-     */
-    record Open(long epoch, int round) implements CircuitState {
-
-        private static final int MAX_DOUBLINGS = 4;
-
-        @Override
-        public State state() {
-            return State.OPEN;
-        }
-
-        /** Returns the time before the next round of probes. */
-        long waitNanos(CircuitBreakerOptions options) {
-            Duration wait = round == 0
-                    ? options.openCircuitDuration()
-                    : options.sleepWindow().multipliedBy(1L << Math.min(round - 1, MAX_DOUBLINGS));
-            return wait.toNanos();
-        }
+    /** Returns the epoch in which the circuit last opened or closed. All rounds of one outage have the same. */
+    long period() {
+        return epoch - 2L * round - (isHalfOpen() ? 1 : 0);
     }
 
-    /**
-     * Probes pass.
-     *
-     * @param epoch the number of the state
-     * @param round the number of rounds of probes that have failed since the circuit was closed
-     * @param passed the slots whose probe succeeded, one bit each
-     */
-    record HalfOpen(long epoch, int round, long passed) implements CircuitState {
-        @Override
-        public State state() {
-            return State.HALF_OPEN;
-        }
-
-        boolean hasPassed(int slot) {
-            return (passed & 1L << slot) != 0;
-        }
-
-        /** Returns the trigger that closes the circuit if new options permit fewer probes than have succeeded. */
-        Optional<Trigger> completion(int permittedProbes) {
-            return Long.bitCount(passed) >= permittedProbes
-                    ? Optional.of(new ProbePassed(Long.numberOfTrailingZeros(passed)))
-                    : Optional.empty();
-        }
+    boolean isClosed() {
+        return state == State.CLOSED;
     }
 
-    /** An event that changes the state. */
-    sealed interface Trigger {}
+    boolean isOpen() {
+        return state == State.OPEN;
+    }
 
-    /** Calls fail too often. */
-    record ThresholdCrossed() implements Trigger {}
-
-    /** The time to stay open is over. */
-    record WaitOver() implements Trigger {}
-
-    /**
-     * A probe succeeded.
-     *
-     * @param slot the number of the probe in its round
-     */
-    record ProbePassed(int slot) implements Trigger {}
-
-    /** A probe failed. */
-    record ProbeFailed() implements Trigger {}
-
-    /**
-     * Returns the state that follows.
-     *
-     * @param permittedProbes the number of probes that must succeed
-     * @return the same state if the trigger does not apply to it
-     */
-    static CircuitState next(CircuitState circuitState, Trigger trigger, int permittedProbes) {
-        long epoch = circuitState.epoch() + 1;
-        if (circuitState instanceof Closed && trigger instanceof ThresholdCrossed) {
-            return new Open(epoch, 0);
-        }
-        if (circuitState instanceof Open open && trigger instanceof WaitOver) {
-            return new HalfOpen(epoch, open.round(), 0);
-        }
-        if (circuitState instanceof HalfOpen half && trigger instanceof ProbeFailed) {
-            return new Open(epoch, half.round() + 1);
-        }
-        if (circuitState instanceof HalfOpen half && trigger instanceof ProbePassed probe) {
-            long passed = half.passed() | 1L << probe.slot();
-            return Long.bitCount(passed) >= permittedProbes
-                    ? new Closed(epoch)
-                    : new HalfOpen(half.epoch(), half.round(), passed);
-        }
-        return circuitState;
+    boolean isHalfOpen() {
+        return state == State.HALF_OPEN;
     }
 }

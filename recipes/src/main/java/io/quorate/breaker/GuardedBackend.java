@@ -27,19 +27,19 @@ import java.util.function.Consumer;
  * piling up.
  *
  * <p><b>Opening.</b> The guard opens if the share of operations that fail or are slow reaches
- * {@link GuardedBackendOptions#failureRatio()}. An operation without an answer counts as slow as soon as its time is
- * over. The guard also opens if {@link #describe()} finds too few serving members twice in a row. Refusals that say
- * nothing about the health of the backend, such as a failed guard of a commit, count as successes. Operations that the
- * caller cancelled or that ended with their session do not count, unless they were slow by then.
+ * {@link GuardedBackendOptions#failureRateThreshold()}. An operation without an answer counts as slow as soon as its
+ * time is over. The guard also opens if {@link #describe()} finds too few serving members twice in a row. Refusals that
+ * say nothing about the health of the backend, such as a failed guard of a commit, count as successes. Operations that
+ * the caller cancelled or that ended with their session do not count, unless they were slow by then.
  *
  * <p><b>While it is open</b>, reads, commits and new tickets fail with a {@link BackendUnavailableException} that says
  * when to try again; they were not sent. The guard always permits opening, renewing and closing a session, watches, the
  * return of a ticket, and reads of a queue in which the session has a ticket. So locks stay held, and waiting clients
  * still get them.
  *
- * <p><b>Closing.</b> After {@link GuardedBackendOptions#openCircuitDuration()} the guard checks the members, and lets
- * an open session make a {@linkplain io.quorate.spi.Read#LATEST linearizable} read. If both succeed, the guard closes.
- * Otherwise it probes again after twice the time. It never uses an operation of the user as a probe.
+ * <p><b>Closing.</b> After {@link GuardedBackendOptions#waitDurationInOpenState()} the guard checks the members, and
+ * lets an open session make a {@linkplain io.quorate.spi.Read#LATEST linearizable} read. If both succeed, the guard
+ * closes. Otherwise it probes again after twice the time. It never uses an operation of the user as a probe.
  *
  * <p>The state belongs to this object. See {@link CircuitBreaker} for one that processes share. The guard has no
  * threads: it works on the event loops of the open sessions, and checks nothing without one. Safe for use by many

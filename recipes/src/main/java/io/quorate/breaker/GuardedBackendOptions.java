@@ -27,24 +27,30 @@ public final class GuardedBackendOptions {
         if (values.name.isBlank()) {
             throw new IllegalArgumentException("name must not be blank: it identifies the backend in events");
         }
-        checkAtLeast("requestVolumeThreshold", values.requestVolumeThreshold, 1);
-        if (!(values.failureRatio > 0 && values.failureRatio <= 1)) {
-            throw new IllegalArgumentException(
-                    "failureRatio must be above 0 and at most 1, but is " + values.failureRatio);
+        checkAtLeast("minimumNumberOfCalls", values.minimumNumberOfCalls, 1);
+        if (!(values.failureRateThreshold >= 1 && values.failureRateThreshold <= 100)) {
+            throw new IllegalArgumentException("failureRateThreshold must be a percentage between 1 and 100, but is "
+                    + values.failureRateThreshold);
         }
         Bounds.requireBetween("rollingWindow", values.rollingWindow, Duration.ofSeconds(2), Duration.ofMinutes(5));
         if (!values.rollingWindow.equals(Duration.ofSeconds(values.rollingWindow.toSeconds()))) {
             throw new IllegalArgumentException("rollingWindow is in whole seconds, but is " + values.rollingWindow);
         }
         Bounds.requireBetween(
-                "minimumResponseTime", values.minimumResponseTime, MILLISECOND, values.rollingWindow.dividedBy(2));
+                "slowCallDurationThreshold",
+                values.slowCallDurationThreshold,
+                MILLISECOND,
+                values.rollingWindow.dividedBy(2));
         checkAtLeast("minimumServingMembers", values.minimumServingMembers, 0);
         checkAtLeast("maximumConnections", values.maximumConnections, 1);
         Bounds.requireBetween("describeInterval", values.describeInterval, Duration.ofMillis(10), Duration.ofHours(1));
         Bounds.requireBetween(
-                "maximumOpenCircuitDuration", values.maximumOpenCircuitDuration, MILLISECOND, Duration.ofDays(1));
+                "maxWaitDurationInOpenState", values.maxWaitDurationInOpenState, MILLISECOND, Duration.ofDays(1));
         Bounds.requireBetween(
-                "openCircuitDuration", values.openCircuitDuration, MILLISECOND, values.maximumOpenCircuitDuration);
+                "waitDurationInOpenState",
+                values.waitDurationInOpenState,
+                MILLISECOND,
+                values.maxWaitDurationInOpenState);
     }
 
     /** Returns a builder with the defaults. */
@@ -62,19 +68,19 @@ public final class GuardedBackendOptions {
         return values.name;
     }
 
-    /** Returns the value of {@link Builder#requestVolumeThreshold}. */
-    public int requestVolumeThreshold() {
-        return values.requestVolumeThreshold;
+    /** Returns the value of {@link Builder#minimumNumberOfCalls}. */
+    public int minimumNumberOfCalls() {
+        return values.minimumNumberOfCalls;
     }
 
-    /** Returns the value of {@link Builder#failureRatio}. */
-    public double failureRatio() {
-        return values.failureRatio;
+    /** Returns the value of {@link Builder#failureRateThreshold}. */
+    public double failureRateThreshold() {
+        return values.failureRateThreshold;
     }
 
-    /** Returns the value of {@link Builder#minimumResponseTime}. */
-    public Duration minimumResponseTime() {
-        return values.minimumResponseTime;
+    /** Returns the value of {@link Builder#slowCallDurationThreshold}. */
+    public Duration slowCallDurationThreshold() {
+        return values.slowCallDurationThreshold;
     }
 
     /** Returns the value of {@link Builder#rollingWindow}. */
@@ -97,14 +103,14 @@ public final class GuardedBackendOptions {
         return values.describeInterval;
     }
 
-    /** Returns the value of {@link Builder#openCircuitDuration}. */
-    public Duration openCircuitDuration() {
-        return values.openCircuitDuration;
+    /** Returns the value of {@link Builder#waitDurationInOpenState}. */
+    public Duration waitDurationInOpenState() {
+        return values.waitDurationInOpenState;
     }
 
-    /** Returns the value of {@link Builder#maximumOpenCircuitDuration}. */
-    public Duration maximumOpenCircuitDuration() {
-        return values.maximumOpenCircuitDuration;
+    /** Returns the value of {@link Builder#maxWaitDurationInOpenState}. */
+    public Duration maxWaitDurationInOpenState() {
+        return values.maxWaitDurationInOpenState;
     }
 
     private static void checkAtLeast(String component, int value, int min) {
@@ -127,56 +133,58 @@ public final class GuardedBackendOptions {
     private List<Object> asList() {
         return List.of(
                 values.name,
-                values.requestVolumeThreshold,
-                values.failureRatio,
-                values.minimumResponseTime,
+                values.minimumNumberOfCalls,
+                values.failureRateThreshold,
+                values.slowCallDurationThreshold,
                 values.rollingWindow,
                 values.minimumServingMembers,
                 values.maximumConnections,
                 values.describeInterval,
-                values.openCircuitDuration,
-                values.maximumOpenCircuitDuration);
+                values.waitDurationInOpenState,
+                values.maxWaitDurationInOpenState);
     }
 
     @Override
     public String toString() {
-        return "GuardedBackendOptions[name=" + values.name + ", requestVolumeThreshold=" + values.requestVolumeThreshold
-                + ", failureRatio=" + values.failureRatio + ", minimumResponseTime=" + values.minimumResponseTime
+        return "GuardedBackendOptions[name=" + values.name + ", minimumNumberOfCalls=" + values.minimumNumberOfCalls
+                + ", failureRateThreshold=" + values.failureRateThreshold + ", slowCallDurationThreshold="
+                + values.slowCallDurationThreshold
                 + ", rollingWindow="
                 + values.rollingWindow + ", minimumServingMembers=" + values.minimumServingMembers
                 + ", maximumConnections="
-                + values.maximumConnections + ", describeInterval=" + values.describeInterval + ", openCircuitDuration="
-                + values.openCircuitDuration
-                + ", maximumOpenCircuitDuration=" + values.maximumOpenCircuitDuration + "]";
+                + values.maximumConnections + ", describeInterval=" + values.describeInterval
+                + ", waitDurationInOpenState="
+                + values.waitDurationInOpenState
+                + ", maxWaitDurationInOpenState=" + values.maxWaitDurationInOpenState + "]";
     }
 
     /** Collects options. Not thread-safe. */
     public static final class Builder {
 
         private String name = "backend";
-        private int requestVolumeThreshold = 20;
-        private double failureRatio = 0.5;
-        private Duration minimumResponseTime = Duration.ofSeconds(2);
+        private int minimumNumberOfCalls = 20;
+        private double failureRateThreshold = 50;
+        private Duration slowCallDurationThreshold = Duration.ofSeconds(2);
         private Duration rollingWindow = Duration.ofSeconds(10);
         private int minimumServingMembers = 0;
         private int maximumConnections = Integer.MAX_VALUE;
         private Duration describeInterval = Duration.ofSeconds(5);
-        private Duration openCircuitDuration = Duration.ofSeconds(2);
-        private Duration maximumOpenCircuitDuration = Duration.ofSeconds(30);
+        private Duration waitDurationInOpenState = Duration.ofSeconds(2);
+        private Duration maxWaitDurationInOpenState = Duration.ofSeconds(30);
 
         private Builder() {}
 
         private Builder(Builder from) {
             this.name = from.name;
-            this.requestVolumeThreshold = from.requestVolumeThreshold;
-            this.failureRatio = from.failureRatio;
-            this.minimumResponseTime = from.minimumResponseTime;
+            this.minimumNumberOfCalls = from.minimumNumberOfCalls;
+            this.failureRateThreshold = from.failureRateThreshold;
+            this.slowCallDurationThreshold = from.slowCallDurationThreshold;
             this.rollingWindow = from.rollingWindow;
             this.minimumServingMembers = from.minimumServingMembers;
             this.maximumConnections = from.maximumConnections;
             this.describeInterval = from.describeInterval;
-            this.openCircuitDuration = from.openCircuitDuration;
-            this.maximumOpenCircuitDuration = from.maximumOpenCircuitDuration;
+            this.waitDurationInOpenState = from.waitDurationInOpenState;
+            this.maxWaitDurationInOpenState = from.maxWaitDurationInOpenState;
         }
 
         /** Sets the name of the backend in events and messages; not blank. */
@@ -189,16 +197,14 @@ public final class GuardedBackendOptions {
          * Sets how many operations must have begun within the rolling window before their ratio counts; 1 or more, 20
          * by default.
          */
-        public Builder requestVolumeThreshold(int value) {
-            this.requestVolumeThreshold = value;
+        public Builder minimumNumberOfCalls(int value) {
+            this.minimumNumberOfCalls = value;
             return this;
         }
 
-        /**
-         * Sets the share of failed and slow operations at which the guard opens; above 0, at most 1, 0.5 by default.
-         */
-        public Builder failureRatio(double value) {
-            this.failureRatio = value;
+        /** Sets the percentage of failed and slow operations at which the guard opens; 1 to 100, 50 by default. */
+        public Builder failureRateThreshold(double value) {
+            this.failureRateThreshold = value;
             return this;
         }
 
@@ -206,8 +212,8 @@ public final class GuardedBackendOptions {
          * Sets the time after which an operation counts as slow, whether it has ended or not. A probe must be answered
          * within it. Positive, at most half of the rolling window, 2 seconds by default.
          */
-        public Builder minimumResponseTime(Duration value) {
-            this.minimumResponseTime = requireNonNull(value, "minimumResponseTime");
+        public Builder slowCallDurationThreshold(Duration value) {
+            this.slowCallDurationThreshold = requireNonNull(value, "slowCallDurationThreshold");
             return this;
         }
 
@@ -242,8 +248,8 @@ public final class GuardedBackendOptions {
         }
 
         /** Sets the time before the first probe; positive, 2 seconds by default. Each probe that fails doubles it. */
-        public Builder openCircuitDuration(Duration value) {
-            this.openCircuitDuration = requireNonNull(value, "openCircuitDuration");
+        public Builder waitDurationInOpenState(Duration value) {
+            this.waitDurationInOpenState = requireNonNull(value, "waitDurationInOpenState");
             return this;
         }
 
@@ -251,8 +257,8 @@ public final class GuardedBackendOptions {
          * Sets the longest time between two probes; at least the time before the first, at most a day, 30 seconds by
          * default.
          */
-        public Builder maximumOpenCircuitDuration(Duration value) {
-            this.maximumOpenCircuitDuration = requireNonNull(value, "maximumOpenCircuitDuration");
+        public Builder maxWaitDurationInOpenState(Duration value) {
+            this.maxWaitDurationInOpenState = requireNonNull(value, "maxWaitDurationInOpenState");
             return this;
         }
 

@@ -1,314 +1,233 @@
 package io.quorate.breaker;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Commit;
 import io.quorate.Entry;
 import io.quorate.Guard;
-import io.quorate.Key;
-import io.quorate.Op;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import io.quorate.breaker.CircuitBreaker.State;
+import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The probes of one instance in a half-open round. Guarded by the lock of the circuit.
+ * Gets and returns the permit with which this instance probes for all. Guarded by the breakers' lock.
  *
- * <p>A round has as many slots as the cluster may make probes. A probe needs the permit of a slot: an entry that is
- * created on the condition that the state has not changed, that can exist only once, and that disappears with its
- * owner's session. When a probe succeeds, one commit marks the slot in the state and removes the permit. An instance
- * requests a permit only after a call has asked for a probe.
+ * <p>A permit is an entry that its owner's session keeps alive. It allows one {@link Trial}. A call cannot wait for the
+ * backend, so instances request permits while the breaker is still open, and keep them until their next call.
  *
- * <p>That call is rejected, and a later one uses the permit. If none comes in time, the instance returns the permit so
- * that others can probe. It requests the permit again if no other instance does. Otherwise rare calls would all be
- * rejected, for ever.
+ * <p>The <i>main</i> permit has most of the permitted probes. Its holder yields it to an instance that calls much more
+ * often. Up to two <i>spare</i> permits of one probe each go to instances with rare calls, so that the cluster waits
+ * for the first of three calls.
  */
 final class Permits {
 
+    static final int MAX_SLOTS = 3;
+    private static final int MAIN = 0;
+
+    /** After this time in the half-open state, busy instances take spare permits: the holder may have crashed. */
+    private static final long SPARE_DELAY_NANOS = Duration.ofSeconds(4).toNanos();
+
+    /** How many times as often an instance must call to take over the main permit. */
+    private static final int PRECEDENCE_FACTOR = 4;
+
     private static final long NOT_SET = Long.MAX_VALUE;
 
-    private final StateSync sync;
-    private final BreakerEntries entries;
-    private final Map<Key, Permit> held = new LinkedHashMap<>();
-    private boolean wanted;
+    /** The permit of this instance. */
+    private static final class Permit {
 
-    /** Whether a permit has expired unused, and no call has taken one since. */
-    private boolean missed;
+        final Entry entry;
+        final int slot;
 
-    /** The time at which this instance requests a free slot after a miss; {@link #NOT_SET} if it sees none. */
-    private long renewalNanos = NOT_SET;
+        /** The shared state in which this instance requested it. */
+        final CircuitState requestedIn;
 
-    Permits(StateSync sync, BreakerEntries entries) {
-        this.sync = sync;
-        this.entries = entries;
-    }
+        final Trial trial = new Trial();
+        boolean hasMissedACall;
+        boolean hasFailed;
 
-    private enum Stage {
-        REQUESTED,
-        FREE,
-        IN_USE,
-        PASSED,
-        FAILED,
-        REPORTING,
-        GONE
-    }
+        /** Whether it allows no further probe, and its entry has to go. */
+        boolean isSpent;
 
-    /** One permit of this instance, and the probe that uses it. */
-    private final class Permit implements Probe {
-
-        private final Key key;
-        private final long epoch;
-        private final int slot;
-
-        /** The time at which the permit expires if no call takes it, and at which the call fails that took it. */
-        private long endNanos;
-
-        private Stage stage = Stage.REQUESTED;
-
-        Permit(long epoch, int slot, long endNanos) {
-            this.key = entries.permitKey(epoch, slot);
-            this.epoch = epoch;
+        Permit(Entry entry, int slot, CircuitState requestedIn) {
+            this.entry = entry;
             this.slot = slot;
-            this.endNanos = endNanos;
-        }
-
-        @Override
-        public void passed() {
-            settle(Stage.PASSED);
-        }
-
-        @Override
-        public void failed() {
-            settle(Stage.FAILED);
-        }
-
-        @Override
-        public void release() {
-            settle(Stage.FREE);
-        }
-
-        private void settle(Stage outcome) {
-            sync.circuit().locked(() -> {
-                long now = sync.nanos();
-                if (stage == Stage.IN_USE) {
-                    stage = outcome == Stage.PASSED && now >= endNanos ? Stage.FAILED : outcome;
-                    progress(now);
-                }
-            });
+            this.requestedIn = requestedIn;
         }
     }
 
-    /** Returns a probe if this instance has a free permit; otherwise requests one. */
-    @Nullable
-    Probe take(CircuitState.HalfOpen half, long now) {
-        for (Permit permit : held.values()) {
-            if (permit.stage == Stage.FREE && permit.epoch == half.epoch() && now < permit.endNanos) {
-                permit.stage = Stage.IN_USE;
-                missed = false;
-                permit.endNanos = now + probeTimeoutNanos();
-                return permit;
-            }
+    private final StateSync sync;
+    private final Circuit circuit;
+    private @Nullable Permit held;
+    private CircuitState requestedIn = CircuitState.INITIAL;
+    private long requestNanos = NOT_SET;
+    private boolean hasJustFailed;
+
+    /** The newest revision of the state or of another instance's main permit, and the own calls up to then. */
+    private long progressRevision;
+
+    private long secondsWithCallsAtProgress;
+
+    Permits(StateSync sync, Circuit circuit) {
+        this.sync = sync;
+        this.circuit = circuit;
+    }
+
+    // ---------------------------------------------------------------- probes
+
+    boolean isHeld() {
+        return held != null && !held.isSpent;
+    }
+
+    /** Returns a probe, or null if there is none for this call. */
+    Trial.@Nullable Probe takeProbe(CircuitState state, long now) {
+        if (held == null || held.isSpent) {
+            return null;
         }
-        wanted = true;
-        progress(half, now);
+        // A busy instance that fails alone ends each half-open state at once. A holder that has missed its round may
+        // therefore probe in the open state, but only with its second call, which spares a dead service.
+        boolean hasMissedItsRound = state.epoch() > held.requestedIn.epoch() && held.hasMissedACall;
+        if (state.isHalfOpen() || hasMissedItsRound) {
+            return held.trial.take(probesOf(held), now, circuit.options());
+        }
+        held.hasMissedACall = true;
         return null;
     }
 
-    private long probeTimeoutNanos() {
-        return sync.options().probeTimeout().toNanos();
+    private int probesOf(Permit permit) {
+        return permit.slot == MAIN ? Math.max(1, circuit.probes() - (slots() - 1)) : 1;
     }
 
-    private void progress(long now) {
-        if (sync.isInSync()
-                && sync.options().enabled()
-                && !entries.isOverridden()
-                && entries.circuitState() instanceof CircuitState.HalfOpen half) {
-            progress(half, now);
+    private int slots() {
+        return Math.min(MAX_SLOTS, 1 + circuit.options().permittedNumberOfCallsInHalfOpenState() / 2);
+    }
+
+    /** Follows the entries and the probes. Returns whether the probes have just succeeded. */
+    boolean advance(BreakerEntries entries, SharedState shared, long now) {
+        Permit permit = findOwn(entries);
+        held = permit;
+        if (permit == null) {
+            return false;
         }
+        if (!isValid(permit, entries, shared)) {
+            permit.isSpent = true;
+            permit.hasFailed = false;
+        }
+        if (permit.isSpent) {
+            return false;
+        }
+        Trial.Verdict verdict = permit.trial.verdict(probesOf(permit), now, circuit.options());
+        if (verdict == Trial.Verdict.PENDING) {
+            circuit.stepAt(permit.trial.dueNanos());
+            permit.isSpent = !permit.trial.hasBegun() && mustYield(permit.slot, entries);
+            return false;
+        }
+        permit.isSpent = true;
+        permit.hasFailed = verdict == Trial.Verdict.FAILED;
+        hasJustFailed = permit.hasFailed;
+        return !permit.hasFailed;
     }
 
-    /** Reports outcomes, and requests, returns and removes permits as the entries and the time require. */
-    void progress(CircuitState.HalfOpen half, long now) {
-        for (Permit permit : List.copyOf(held.values())) {
-            if (permit.epoch != half.epoch()) {
-                release(permit);
-            } else {
-                check(permit, now);
+    private @Nullable Permit findOwn(BreakerEntries entries) {
+        for (int slot = 0; slot < MAX_SLOTS; slot++) {
+            Entry entry = entries.permit(slot);
+            if (entry != null && sync.owns(entry)) {
+                boolean isKnown = held != null && held.entry.createRevision() == entry.createRevision();
+                return isKnown ? held : new Permit(entry, slot, requestedIn);
             }
         }
-        reap(now);
-        boolean enough = held.values().stream()
-                .anyMatch(permit -> permit.stage == Stage.FREE || permit.stage == Stage.REQUESTED);
-        if (wanted && !enough) {
-            request(half, now);
-        } else if (missed && !enough && freeSlot(half) >= 0) {
-            renew(half, now);
-        } else {
-            renewalNanos = NOT_SET;
-        }
+        return null;
     }
 
-    /** Requests a free slot after a delay, in which instances whose calls wait for a permit come first. */
-    private void renew(CircuitState.HalfOpen half, long now) {
-        if (renewalNanos == NOT_SET) {
-            renewalNanos = now + StateSync.STAGGER_NANOS + sync.ownShare(StateSync.STAGGER_NANOS, entries.revision());
-        }
-        if (now >= renewalNanos) {
-            renewalNanos = NOT_SET;
-            request(half, now);
-        } else {
-            sync.wakeUp(renewalNanos, now);
-        }
+    /** Epochs start again after an operator has deleted the state, so the revisions must fit as well. */
+    private boolean isValid(Permit permit, BreakerEntries entries, SharedState shared) {
+        return circuit.options().enabled()
+                && shared.override() == null
+                && !shared.circuitState().isClosed()
+                && shared.circuitState().period() == permit.requestedIn.period()
+                && permit.entry.createRevision() > entries.stateCreateRevision();
     }
 
-    private void check(Permit permit, long now) {
-        if (permit.stage != Stage.REQUESTED && !isValid(permit)) {
-            // Another instance or an operator removed the permit or the state, so the outcome of the probe no longer
-            // counts.
-            release(permit);
-            return;
+    // ---------------------------------------------------------------- commits
+
+    /** Returns the commit that removes a spent permit, and opens the breaker again if its probes have failed. */
+    Optional<Commit.Builder> removal(BreakerEntries entries, SharedState shared) {
+        if (held == null || !held.isSpent) {
+            return Optional.empty();
         }
-        boolean late = now >= permit.endNanos;
-        if (permit.stage == Stage.FREE && late) {
-            missed = true;
-            release(permit);
-        } else if (permit.stage == Stage.FREE) {
-            // At a tick, the time without a permit could coincide with every call of a periodic caller.
-            sync.wakeUp(permit.endNanos, now);
-        } else if (permit.stage == Stage.IN_USE && late) {
-            permit.stage = Stage.FAILED;
+        Commit.Builder commit = Commit.builder().delete(requireNonNull(entries.permit(held.slot)));
+        if (held.hasFailed && shared.circuitState().isHalfOpen()) {
+            commit.op(entries.write(shared.to(State.OPEN)));
         }
-        if (permit.stage == Stage.PASSED) {
-            report(permit, new CircuitState.ProbePassed(permit.slot));
-        } else if (permit.stage == Stage.FAILED) {
-            report(permit, new CircuitState.ProbeFailed());
-        }
+        return Optional.of(commit);
     }
 
-    /**
-     * Returns whether the permit exists and belongs to the present state. Epochs start again after an operator has
-     * deleted the state.
-     */
-    private boolean isValid(Permit permit) {
-        Entry entry = entryOf(permit);
-        Entry state = entries.state();
-        return entry != null && state != null && entry.createRevision() > state.createRevision();
-    }
-
-    /**
-     * Returns the entry of a permit, or null if there is none. The entry under the same key may belong to another
-     * instance.
-     */
-    private @Nullable Entry entryOf(Permit permit) {
-        BreakerEntries.Permit seen = entries.permits().get(permit.key);
-        return seen != null && sync.owns(seen.entry()) ? seen.entry() : null;
-    }
-
-    private void report(Permit permit, CircuitState.Trigger outcome) {
-        SharedState seen = entries.sharedState();
-        Entry entry = entryOf(permit);
-        if (seen == null || entry == null) {
-            return;
+    /** Returns the commit that gets this instance a permit, if it should have one now. The breaker is not closed. */
+    Optional<Commit.Builder> request(BreakerEntries entries, CircuitState state, long now) {
+        int slot = held == null ? freeSlot(entries, state, now) : -1;
+        if (slot < 0) {
+            requestNanos = NOT_SET;
+            hasJustFailed = false;
+            return Optional.ofNullable(entries.permit(MAIN))
+                    .filter(main -> held == null && isStarved(entries))
+                    .map(main -> Commit.builder().delete(main));
         }
-        Stage before = permit.stage;
-        Op removal = new Op.Delete(permit.key, entry.modRevision());
-        permit.stage = Stage.REPORTING;
-        boolean underWay = sync.commitState(sync.next(seen, outcome), removal, failure -> {
-            if (failure == null) {
-                drop(permit);
-            } else if (permit.stage == Stage.REPORTING) {
-                permit.stage = before;
-            }
-        });
-        if (!underWay) {
-            permit.stage = before;
+        if (requestNanos == NOT_SET) {
+            requestNanos = now + requestDelayNanos(entries);
         }
+        if (!circuit.isDue(requestNanos, now)) {
+            return Optional.empty();
+        }
+        requestedIn = state;
+        return Optional.of(Commit.builder()
+                .guard(Guard.unchanged(requireNonNull(entries.state())))
+                .createOwned(entries.permitKey(slot), null));
     }
 
-    private void request(CircuitState.HalfOpen half, long now) {
-        Entry state = entries.state();
-        int slot = freeSlot(half);
-        if (slot < 0 || state == null) {
-            return;
+    /** Lets the permits change hands after a failure, because the fault may be that of the holder. */
+    private long requestDelayNanos(BreakerEntries entries) {
+        boolean isActive = circuit.pause() != CallPace.INACTIVE;
+        if (isActive && entries.shortestPauseWithoutPermit(sync.windowKey()) == CallPace.INACTIVE) {
+            return 0;
         }
-        Permit permit = new Permit(half.epoch(), slot, now + probeTimeoutNanos());
-        held.put(permit.key, permit);
-        Commit request = Commit.builder()
-                .guard(Guard.unchanged(state))
-                .createOwned(permit.key, null)
-                .build();
-        sync.commit(request, failure -> {
-            if (failure != null) {
-                drop(permit);
-            } else if (!sync.options().enabled()) {
-                drop(permit);
-                sync.commit(Commit.builder().delete(permit.key).build(), ignored -> {});
-            } else if (permit.stage == Stage.REQUESTED) {
-                permit.stage = Stage.FREE;
-                wanted = false;
-            }
-        });
+        int rank = circuit.secondsWithCalls() == 0 ? 4 : hasJustFailed ? 2 : 0;
+        return rank * StateSync.STAGGER_NANOS + sync.staggerNanos(entries.revision());
     }
 
-    private int freeSlot(CircuitState.HalfOpen half) {
-        int slots = sync.options().permittedProbes();
-        int first = (int) sync.ownShare(slots, half.epoch());
-        for (int i = 0; i < slots; i++) {
-            int slot = (first + i) % slots;
-            Key key = entries.permitKey(half.epoch(), slot);
-            if (!half.hasPassed(slot) && !entries.permits().containsKey(key) && !held.containsKey(key)) {
+    private int freeSlot(BreakerEntries entries, CircuitState state, long now) {
+        boolean takesSpare = circuit.pause() > CallPace.BUSY_PAUSE
+                || (state.isHalfOpen() && now - entries.stateSeenNanos() >= SPARE_DELAY_NANOS);
+        for (int slot = 0; slot < (takesSpare ? slots() : 1); slot++) {
+            if (entries.permit(slot) == null && !mustYield(slot, entries)) {
                 return slot;
             }
         }
         return -1;
     }
 
+    private boolean mustYield(int slot, BreakerEntries entries) {
+        boolean isActive = circuit.pause() != CallPace.INACTIVE;
+        if (isActive && (slot != MAIN || isStarved(entries))) {
+            return false;
+        }
+        return entries.shortestPauseWithoutPermit(sync.windowKey()) * PRECEDENCE_FACTOR <= circuit.pause();
+    }
+
     /**
-     * Removes permits that are too old: their owners have stopped, but their sessions live. A healthy owner returns a
-     * permit earlier, because a call takes it within one probe timeout after the request, and ends or fails within
-     * another.
+     * Returns whether this instance has rejected calls for so long that a healthy instance with precedence would have
+     * probed or yielded. That instance has stopped then, although its session lives.
      */
-    private void reap(long now) {
-        List<Entry> forgotten = new ArrayList<>();
-        entries.permits().forEach((key, permit) -> {
-            if (!held.containsKey(key) && now - permit.seenNanos() >= 2 * probeTimeoutNanos()) {
-                forgotten.add(permit.entry());
-            }
-        });
-        forgotten.forEach(entry -> sync.commit(Commit.builder().delete(entry).build(), failure -> {}));
-    }
-
-    /** Removes the permits that this instance has released and that still exist. */
-    void removeLeftovers() {
-        List<Entry> leftovers = entries.permits().values().stream()
-                .map(BreakerEntries.Permit::entry)
-                .filter(entry -> sync.owns(entry) && !held.containsKey(entry.key()))
-                .toList();
-        leftovers.forEach(entry -> sync.commit(Commit.builder().delete(entry).build(), failure -> {}));
-    }
-
-    /** Returns all permits of this instance, because the round is over. */
-    void releaseAll() {
-        wanted = false;
-        missed = false;
-        renewalNanos = NOT_SET;
-        List.copyOf(held.values()).forEach(this::release);
-    }
-
-    private void release(Permit permit) {
-        if (permit.stage == Stage.REQUESTED || permit.stage == Stage.REPORTING) {
-            // A commit decides about it. When that ends, this method is called again.
-            return;
+    private boolean isStarved(BreakerEntries entries) {
+        Entry main = entries.permit(MAIN);
+        long revision = Math.max(
+                requireNonNull(entries.state()).modRevision(),
+                main == null || sync.owns(main) ? 0 : main.createRevision());
+        if (revision > progressRevision) {
+            progressRevision = revision;
+            secondsWithCallsAtProgress = circuit.secondsWithCalls();
         }
-        Entry entry = entryOf(permit);
-        drop(permit);
-        if (entry != null) {
-            sync.commit(Commit.builder().delete(entry).build(), failure -> {});
-        }
-    }
-
-    private void drop(Permit permit) {
-        permit.stage = Stage.GONE;
-        held.remove(permit.key, permit);
+        long patience = 2 * circuit.options().probeTimeout().toSeconds() + 15;
+        return requireNonNull(entries.sharedState()).circuitState().isHalfOpen()
+                && circuit.secondsWithCalls() - secondsWithCallsAtProgress > patience;
     }
 }

@@ -12,10 +12,11 @@ import org.jspecify.annotations.Nullable;
  * The calls of one instance, as it publishes them for the others: the value of its window entry.
  *
  * @param epoch the epoch in which the calls were made; they count in no other
- * @param counts the calls within the rolling window
+ * @param calls the calls within the sliding window
+ * @param pause the {@linkplain CallPace#pause time between its calls}
  * @param instance the owner name of the client
  */
-record PublishedWindow(long epoch, CallCounts counts, String instance) {
+record PublishedWindow(long epoch, RecentCalls calls, int pause, String instance) {
 
     private static final String HEADING = "quorate breaker window 1";
 
@@ -23,18 +24,26 @@ record PublishedWindow(long epoch, CallCounts counts, String instance) {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,15}");
 
     Bytes encode() {
+        CallCounts counts = calls.counts();
         return new Fields()
                 .put("epoch", epoch)
                 .put("calls", counts.calls())
                 .put("failures", counts.failures())
                 .put("slow", counts.slow())
+                .put("streak", calls.streak())
+                .put("pauseSeconds", pause)
                 .put("owner", instance)
                 .format(HEADING);
     }
 
     /** Returns the window as users see it. */
     BreakerSnapshot.Window view() {
-        return new BreakerSnapshot.Window(instance, epoch, counts);
+        return new BreakerSnapshot.Window(instance, epoch, calls.counts());
+    }
+
+    /** Returns the calls that count in an epoch. */
+    RecentCalls callsIn(long current) {
+        return epoch == current ? calls : RecentCalls.NONE;
     }
 
     /** Reads a value; empty if this version does not understand it. The calls of that instance do not count then. */
@@ -44,12 +53,18 @@ record PublishedWindow(long epoch, CallCounts counts, String instance) {
                 .filter(PublishedWindow::isValid)
                 .map(fields -> new PublishedWindow(
                         fields.number("epoch"),
-                        new CallCounts(fields.number("calls"), fields.number("failures"), fields.number("slow")),
+                        new RecentCalls(
+                                new CallCounts(
+                                        fields.number("calls"), fields.number("failures"), fields.number("slow")),
+                                fields.number("streak")),
+                        (int) Math.max(1, Math.min(CallPace.INACTIVE, fields.number("pauseSeconds"))),
                         fields.get("owner")));
     }
 
     private static boolean isValid(Fields fields) {
-        return Stream.of("epoch", "calls", "failures", "slow").map(fields::get).allMatch(NUMBER.asMatchPredicate())
+        return Stream.of("epoch", "calls", "failures", "slow", "streak", "pauseSeconds")
+                        .map(fields::get)
+                        .allMatch(NUMBER.asMatchPredicate())
                 && fields.number("calls") >= Math.max(fields.number("failures"), fields.number("slow"));
     }
 }

@@ -11,9 +11,9 @@ import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Update;
-import io.quorate.spi.Ticker;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Makes calls through a circuit breaker: each call reads the gate of the {@link Circuit} and counts in its bucket.
+ * Makes calls through a circuit breaker: each call reads the gate of the {@link Circuit} and counts in its window.
  *
  * <p>A breaker is not a {@link io.quorate.recipe.Recipe}, because it never closes: it protects calls after its client
  * has gone.
@@ -38,23 +38,31 @@ final class SharedCircuitBreaker implements CircuitBreaker {
     private final String name;
     private final Key stateKey;
     private final RecipeContext context;
+    private final BreakerRegistry registry;
+    private final BreakerWatch watch;
+    private final CircuitBreakerOptions firstOptions;
     private final Circuit circuit;
 
-    /**
-     * Creates a breaker that {@link #start()} connects to the shared state.
-     *
-     * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
-     */
-    SharedCircuitBreaker(String name, RecipeContext context, CircuitBreakerOptions options, Ticker ticker) {
-        Key root = BreakerEntries.rootOf(name);
+    SharedCircuitBreaker(String name, Key root, BreakerRegistry registry, CircuitBreakerOptions options) {
         this.name = name;
         this.stateKey = BreakerEntries.stateKey(root);
-        this.context = context;
-        this.circuit = new Circuit(name, root, context, options, ticker);
+        this.registry = registry;
+        this.watch = registry.watch();
+        this.context = watch.context();
+        this.firstOptions = options;
+        this.circuit = new Circuit(name, root, watch, options, () -> registry.keep(this));
     }
 
-    void start() {
-        circuit.start();
+    Circuit circuit() {
+        return circuit;
+    }
+
+    CircuitBreakerOptions firstOptions() {
+        return firstOptions;
+    }
+
+    long awakeNanos() {
+        return watch.awakeNanos();
     }
 
     @Override
@@ -81,7 +89,17 @@ final class SharedCircuitBreaker implements CircuitBreaker {
     public Subscription onChange(Consumer<? super CircuitBreaker.Change> listener) {
         requireNonNull(listener, "listener");
         context.ensureNotClosed();
-        return circuit.onChange(listener);
+        return registry.keepDuring(circuit.onChange(listener), this);
+    }
+
+    @Override
+    public State state() {
+        return circuit.state();
+    }
+
+    @Override
+    public void transitionTo(State state) {
+        circuit.transitionTo(requireNonNull(state, "state"));
     }
 
     // ---------------------------------------------------------------- calls
@@ -90,23 +108,28 @@ final class SharedCircuitBreaker implements CircuitBreaker {
     public <T extends @Nullable Object> T execute(Callable<T> call) throws Exception {
         Gate entered = circuit.gate();
         if (!entered.isPlain()) {
-            return executeWithPermission(call, admit(entered));
+            return executeWithPermission(call, admit());
         }
-        boolean timed = circuit.isTimed(entered);
-        long startNanos = timed ? circuit.awakeNanos() : 0;
+        CallWindow.Timing timing = startTiming(entered);
         T result;
         try {
             result = call.call();
         } catch (Throwable failure) {
-            count(entered, outcomeOf(failure), timed && isSlow(entered, startNanos));
+            end(entered, outcomeOf(failure), timing);
             throw failure;
         }
-        count(entered, outcomeOfResult(result), timed && isSlow(entered, startNanos));
+        end(entered, outcomeOfResult(result), timing);
         return result;
     }
 
+    private CallWindow.@Nullable Timing startTiming(Gate entered) {
+        return entered.times() && registry.sampler().picks(entered.timedOneIn())
+                ? entered.window().start(awakeNanos())
+                : null;
+    }
+
     private boolean isSlow(Gate entered, long startNanos) {
-        return circuit.awakeNanos() - startNanos >= entered.slowNanos();
+        return awakeNanos() - startNanos >= entered.slowNanos();
     }
 
     private static <T extends @Nullable Object> T executeWithPermission(Callable<T> call, Call permission)
@@ -128,7 +151,7 @@ final class SharedCircuitBreaker implements CircuitBreaker {
         CompletableFuture<T> outcome = new CompletableFuture<>();
         Call permission;
         try {
-            permission = admit(circuit.gate());
+            permission = admit();
         } catch (CircuitBreakerOpenException e) {
             outcome.completeExceptionally(e);
             return outcome;
@@ -147,6 +170,9 @@ final class SharedCircuitBreaker implements CircuitBreaker {
             permission.onError(failure);
             outcome.completeExceptionally(failure);
         }
+        if (!permission.isSettled()) {
+            outcome.whenComplete((result, failure) -> permission.onAbandoned(failure));
+        }
         return outcome;
     }
 
@@ -154,7 +180,7 @@ final class SharedCircuitBreaker implements CircuitBreaker {
     public <T extends @Nullable Object> Supplier<T> decorateSupplier(Supplier<T> call) {
         requireNonNull(call, "call");
         return () -> {
-            Call permission = admit(circuit.gate());
+            Call permission = admit();
             T result;
             try {
                 result = call.get();
@@ -171,7 +197,7 @@ final class SharedCircuitBreaker implements CircuitBreaker {
     public Runnable decorateRunnable(Runnable call) {
         requireNonNull(call, "call");
         return () -> {
-            Call permission = admit(circuit.gate());
+            Call permission = admit();
             try {
                 call.run();
             } catch (Throwable failure) {
@@ -184,16 +210,12 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     @Override
     public Optional<CircuitBreaker.Permission> tryAcquirePermission() {
-        try {
-            return Optional.of(admit(circuit.gate()));
-        } catch (CircuitBreakerOpenException e) {
-            return Optional.empty();
-        }
+        return Optional.ofNullable(tryAdmit(circuit.gateForCall()));
     }
 
     @Override
     public CircuitBreaker.Permission acquirePermission() {
-        return admit(circuit.gate());
+        return admit();
     }
 
     /**
@@ -201,21 +223,32 @@ final class SharedCircuitBreaker implements CircuitBreaker {
      *
      * @throws CircuitBreakerOpenException if the breaker rejects it
      */
-    private Call admit(Gate seen) {
-        Gate entered = seen;
-        if (entered.callDriven()) {
-            circuit.poke(circuit.nanos());
-            entered = circuit.gate();
+    private Call admit() {
+        Gate entered = circuit.gateForCall();
+        Call call = tryAdmit(entered);
+        if (call != null) {
+            return call;
         }
-        Probe probe = null;
-        if (entered.way() == Gate.Way.PROBE) {
-            probe = circuit.takeProbe();
+        ManualOverride override = entered.override();
+        throw new CircuitBreakerOpenException(
+                name,
+                entered.state(),
+                entered.authority(),
+                entered.epoch(),
+                override == null ? null : override.reason(),
+                circuit.retryAfter(entered));
+    }
+
+    private @Nullable Call tryAdmit(Gate entered) {
+        if (entered.isClosed()) {
+            return new Call(this, entered, startTiming(entered), null);
         }
-        if (entered.way() == Gate.Way.REJECT || (entered.way() == Gate.Way.PROBE && probe == null)) {
-            throw circuit.rejection(entered);
+        Trial.Probe probe = entered.way() == Gate.Way.PROBE ? circuit.takeProbe(entered) : null;
+        if (probe == null) {
+            circuit.countRejection();
+            return null;
         }
-        boolean timed = probe == null ? circuit.isTimed(entered) : entered.times();
-        return new Call(this, entered, probe, timed, timed ? circuit.awakeNanos() : 0);
+        return new Call(this, entered, null, probe);
     }
 
     /** The outcome of a call, as the options judge it. */
@@ -228,10 +261,10 @@ final class SharedCircuitBreaker implements CircuitBreaker {
     private Outcome outcomeOf(Throwable failure) {
         CircuitBreakerOptions options = circuit.options();
         try {
-            if (options.ignoredException().test(failure)) {
+            if (options.ignoreException().test(failure)) {
                 return Outcome.IGNORED;
             }
-            return options.failureException().test(failure) ? Outcome.FAILURE : Outcome.SUCCESS;
+            return options.recordException().test(failure) ? Outcome.FAILURE : Outcome.SUCCESS;
         } catch (Throwable e) {
             return thrown(e);
         }
@@ -240,7 +273,7 @@ final class SharedCircuitBreaker implements CircuitBreaker {
     @SuppressWarnings("NullAway") // A predicate must accept any result, null included.
     private Outcome outcomeOfResult(@Nullable Object result) {
         try {
-            return circuit.options().failureResult().test(result) ? Outcome.FAILURE : Outcome.SUCCESS;
+            return circuit.options().recordResult().test(result) ? Outcome.FAILURE : Outcome.SUCCESS;
         } catch (Throwable e) {
             return thrown(e);
         }
@@ -251,15 +284,24 @@ final class SharedCircuitBreaker implements CircuitBreaker {
         return Outcome.FAILURE;
     }
 
-    /** Counts a call, unless the state has changed since the call began. */
-    private void count(Gate entered, Outcome outcome, boolean slow) {
-        Gate now = circuit.gate();
+    private void end(Gate entered, Outcome outcome, CallWindow.@Nullable Timing timing) {
+        boolean isSlow = false;
+        if (timing != null && entered.window().stop(timing) && outcome != Outcome.IGNORED) {
+            isSlow = isSlow(entered, timing.startNanos);
+            entered.window().addSpeed(isSlow, entered.timedOneIn());
+        }
+        if (outcome != Outcome.IGNORED) {
+            count(entered, outcome == Outcome.FAILURE, isSlow);
+        }
+    }
+
+    /** Counts the outcome of a call that is no probe, unless the state has changed since the call began. */
+    void count(Gate entered, boolean hasFailed, boolean isSlow) {
+        Gate now = circuit.gateForCall();
         if (now.way() == Gate.Way.PASS && entered.countsIn(now)) {
-            int slowCalls = slow ? entered.timedOneIn() : 0;
-            if (outcome == Outcome.SUCCESS) {
-                now.bucket().succeeded(slowCalls);
-            } else if (outcome == Outcome.FAILURE) {
-                now.bucket().failed(slowCalls);
+            now.window().addOutcome(hasFailed);
+            if (hasFailed || isSlow || now.window().lacksCalls()) {
+                circuit.judge(now);
             }
         }
     }
@@ -272,19 +314,34 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
         private final SharedCircuitBreaker breaker;
         private final Gate entered;
-        private final @Nullable Probe probe;
-        private final boolean timed;
-        private final long startNanos;
+        private final CallWindow.@Nullable Timing timing;
+        private final Trial.@Nullable Probe probe;
+        private final long probeStartNanos;
 
         @SuppressWarnings("UnusedVariable") // Through the updater.
         private volatile int settled;
 
-        Call(SharedCircuitBreaker breaker, Gate entered, @Nullable Probe probe, boolean timed, long startNanos) {
+        Call(
+                SharedCircuitBreaker breaker,
+                Gate entered,
+                CallWindow.@Nullable Timing timing,
+                Trial.@Nullable Probe probe) {
             this.breaker = breaker;
             this.entered = entered;
+            this.timing = timing;
             this.probe = probe;
-            this.timed = timed;
-            this.startNanos = startNanos;
+            this.probeStartNanos = probe == null ? 0 : breaker.awakeNanos();
+        }
+
+        boolean isSettled() {
+            return settled != 0;
+        }
+
+        /** Counts the call if its caller has completed the future first, as a timeout or a cancellation does. */
+        void onAbandoned(@Nullable Throwable failure) {
+            if (!isSettled()) {
+                onError(failure == null ? new CancellationException("the caller has stopped waiting") : failure);
+            }
         }
 
         void onResult(@Nullable Object result) {
@@ -310,15 +367,13 @@ final class SharedCircuitBreaker implements CircuitBreaker {
             if (!SETTLED.compareAndSet(this, 0, 1) || entered.way() == Gate.Way.BYPASS) {
                 return;
             }
-            boolean slow = timed && breaker.isSlow(entered, startNanos);
             if (probe == null) {
-                breaker.count(entered, outcome, slow);
+                breaker.end(entered, outcome, timing);
             } else if (outcome == Outcome.IGNORED) {
-                probe.release();
-            } else if (outcome == Outcome.FAILURE || slow) {
-                probe.failed();
+                breaker.circuit.releaseProbe(probe);
             } else {
-                probe.passed();
+                boolean isSlow = breaker.isSlow(entered, probeStartNanos);
+                breaker.circuit.endProbe(probe, entered, outcome == Outcome.FAILURE, isSlow);
             }
         }
     }

@@ -31,8 +31,8 @@ record SharedState(
         this(circuitState, overrides, override, Duration.ZERO);
     }
 
-    SharedState with(CircuitState next) {
-        return new SharedState(next, overrides, override, elapsed);
+    SharedState to(CircuitBreaker.State next) {
+        return new SharedState(circuitState.to(next), overrides, override, elapsed);
     }
 
     SharedState withElapsed(Duration counted) {
@@ -49,10 +49,8 @@ record SharedState(
 
     Bytes encode() {
         Fields fields = new Fields().put("state", circuitState.state().name()).put("epoch", circuitState.epoch());
-        if (circuitState instanceof CircuitState.Open open) {
-            fields.put("round", open.round());
-        } else if (circuitState instanceof CircuitState.HalfOpen half) {
-            fields.put("round", half.round()).put("passed", half.passed());
+        if (!circuitState.isClosed()) {
+            fields.put("round", circuitState.round());
         }
         fields.put("overrides", overrides);
         if (override != null) {
@@ -88,13 +86,9 @@ record SharedState(
     }
 
     private static CircuitState circuitState(Fields fields) {
-        long epoch = number(fields, "epoch");
-        return switch (text(fields, "state")) {
-            case "CLOSED" -> new CircuitState.Closed(epoch);
-            case "OPEN" -> new CircuitState.Open(epoch, round(fields));
-            case "HALF_OPEN" -> new CircuitState.HalfOpen(epoch, round(fields), number(fields, "passed"));
-            default -> throw new IllegalArgumentException("the state is unknown");
-        };
+        CircuitBreaker.State state = CircuitBreaker.State.valueOf(text(fields, "state"));
+        return new CircuitState(
+                state, number(fields, "epoch"), state == CircuitBreaker.State.CLOSED ? 0 : round(fields));
     }
 
     private static int round(Fields fields) {

@@ -1,5 +1,6 @@
 package io.quorate.breaker;
 
+import io.quorate.breaker.CircuitBreakerOptions.SlidingWindowType;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
@@ -12,15 +13,16 @@ import java.util.Optional;
 /** The options of a circuit breaker that have a text form. Each is empty unless it is set. */
 record TextOptions(
         Optional<Boolean> enabled,
-        Optional<Integer> requestVolumeThreshold,
-        Optional<Double> failureRatio,
-        Optional<Duration> minimumResponseTime,
-        Optional<Double> slowRatio,
-        Optional<Duration> openCircuitDuration,
-        Optional<Duration> sleepWindow,
-        Optional<Integer> permittedProbes,
+        Optional<Double> failureRateThreshold,
+        Optional<Integer> consecutiveFailureThreshold,
+        Optional<Integer> minimumNumberOfCalls,
+        Optional<SlidingWindowType> slidingWindowType,
+        Optional<Integer> slidingWindowSize,
+        Optional<Duration> slowCallDurationThreshold,
+        Optional<Double> slowCallRateThreshold,
+        Optional<Duration> waitDurationInOpenState,
+        Optional<Integer> permittedNumberOfCallsInHalfOpenState,
         Optional<Duration> probeTimeout,
-        Optional<Duration> rollingWindow,
         Optional<Integer> minimumVotingInstances) {
 
     static final ConfigCodec<TextOptions> CODEC = ConfigCodec.ofRecord(TextOptions.class);
@@ -42,15 +44,16 @@ record TextOptions(
 
     private void applyTo(CircuitBreakerOptions.Builder builder) {
         enabled.ifPresent(builder::enabled);
-        requestVolumeThreshold.ifPresent(builder::requestVolumeThreshold);
-        failureRatio.ifPresent(builder::failureRatio);
-        minimumResponseTime.ifPresent(builder::minimumResponseTime);
-        slowRatio.ifPresent(builder::slowRatio);
-        openCircuitDuration.ifPresent(builder::openCircuitDuration);
-        sleepWindow.ifPresent(builder::sleepWindow);
-        permittedProbes.ifPresent(builder::permittedProbes);
+        failureRateThreshold.ifPresent(builder::failureRateThreshold);
+        consecutiveFailureThreshold.ifPresent(builder::consecutiveFailureThreshold);
+        minimumNumberOfCalls.ifPresent(builder::minimumNumberOfCalls);
+        slidingWindowType.ifPresent(builder::slidingWindowType);
+        slidingWindowSize.ifPresent(builder::slidingWindowSize);
+        slowCallDurationThreshold.ifPresent(builder::slowCallDurationThreshold);
+        slowCallRateThreshold.ifPresent(builder::slowCallRateThreshold);
+        waitDurationInOpenState.ifPresent(builder::waitDurationInOpenState);
+        permittedNumberOfCallsInHalfOpenState.ifPresent(builder::permittedNumberOfCallsInHalfOpenState);
         probeTimeout.ifPresent(builder::probeTimeout);
-        rollingWindow.ifPresent(builder::rollingWindow);
         minimumVotingInstances.ifPresent(builder::minimumVotingInstances);
     }
 }

@@ -6,18 +6,17 @@
  *
  * <h2>Implementation</h2>
  *
- * <p>A call reads one {@code Gate}, an immutable decision in a volatile field, and adds to the counters of the bucket
- * that the gate names. All other work runs on the event loop of the session:
+ * <p>A call reads one {@code Gate}, an immutable decision in a volatile field, and counts in the {@code CallWindow}
+ * that the gate names. A {@code Circuit} computes the gate after each event:
  *
  * <pre>
- *   watch batch ──▶ BreakerEntries ──▶ CircuitState.next ───▶ commit, which expects the revision that was read
- *                         │                                              │
- *                         └──▶ Gate  ◀── LocalCircuit (this instance)    └──▶ the watch reports it to all instances
+ *   BreakerWatch ──▶ BreakerEntries ──▶ Circuit ──▶ StateSync, Permits ──▶ commit, which the watch reports to all
+ *                                        ▲   │
+ *           CallWindow, LocalCircuit ────┘   └──▶ Gate
  * </pre>
  *
- * <p>{@code BreakerEntries} depends only on the entries at one revision, so two instances never disagree about the same
- * revision. A {@code StateSync} connects an instance to the shared state for the time of one session. Without one, the
- * instance decides alone.
+ * <p>{@code OpeningDecision} says when a breaker opens, {@code Permits} which instances probe, and {@code Trial} when
+ * it closes. Without a current watch, the {@code LocalCircuit} decides alone.
  */
 @NullMarked
 package io.quorate.breaker;

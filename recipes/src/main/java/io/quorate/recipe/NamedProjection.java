@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -50,7 +49,7 @@ final class NamedProjection<T> implements Projection<SortedMap<String, T>> {
         }
         Map<Key, List<Change>> changes = new HashMap<>();
         for (Change change : batch.changes()) {
-            rootOf(change.key())
+            RecipeKeys.rootOf(recipes, change.key())
                     .ifPresent(root -> changes.computeIfAbsent(root, first -> new ArrayList<>())
                             .add(change));
         }
@@ -74,18 +73,5 @@ final class NamedProjection<T> implements Projection<SortedMap<String, T>> {
         } else {
             next.put(name, state);
         }
-    }
-
-    /** Returns the key above all entries of the recipe to which an entry belongs. */
-    private Optional<Key> rootOf(Key entry) {
-        List<String> path = entry.segments();
-        Key root = recipes;
-        for (int depth = recipes.segments().size(); depth < path.size(); depth++) {
-            root = root.child(path.get(depth));
-            if (!RecipeKeys.isAboveNames(root)) {
-                return Optional.of(root);
-            }
-        }
-        return Optional.empty();
     }
 }

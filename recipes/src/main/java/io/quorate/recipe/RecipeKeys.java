@@ -115,6 +115,24 @@ public final class RecipeKeys {
         return to.resolve(key.toString().substring(from.toString().length()));
     }
 
+    /**
+     * Returns the key of the name to which an entry belongs; empty if the entry is above all names.
+     *
+     * @param recipe the key above all names of a recipe
+     * @param entry that key, or one below it
+     */
+    public static Optional<Key> rootOf(Key recipe, Key entry) {
+        List<String> path = entry.segments();
+        Key root = recipe;
+        for (int depth = recipe.segments().size(); depth < path.size(); depth++) {
+            root = root.child(path.get(depth));
+            if (!isAboveNames(root)) {
+                return Optional.of(root);
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Returns whether a key below that of a recipe is no name itself, but has names below it. */
     public static boolean isAboveNames(Key key) {
         return key.name().endsWith("~");

@@ -50,7 +50,7 @@ final class BackendHealthTest {
     @Test
     void memberIsNotJudgedByItsAverageLatency() {
         BackendView.Member slow =
-                member(Role.STANDALONE, DEFAULTS.minimumResponseTime().multipliedBy(10), 1);
+                member(Role.STANDALONE, DEFAULTS.slowCallDurationThreshold().multipliedBy(10), 1);
 
         assertThat(BackendHealth.problem(view(true, slow), DEFAULTS)).isEmpty();
     }

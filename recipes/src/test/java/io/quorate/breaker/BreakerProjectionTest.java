@@ -27,8 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class BreakerProjectionTest {
 
     private static final String STATE = "/breakers/shop~/payments/state";
-    private static final PublishedWindow ANA = new PublishedWindow(4, new CallCounts(9, 5, 1), "ana\n");
-    private static final PublishedWindow BEN = new PublishedWindow(3, new CallCounts(2, 0, 0), "ben");
+    private static final PublishedWindow ANA =
+            new PublishedWindow(4, new RecentCalls(new CallCounts(9, 5, 1), 2), 1, "ana\n");
+    private static final PublishedWindow BEN =
+            new PublishedWindow(3, new RecentCalls(new CallCounts(2, 0, 0), 0), 8, "ben");
 
     private final Projection<SortedMap<String, BreakerSnapshot>> projection =
             Projection.byName(CircuitBreaker.ROOT, BreakerProjection::new);
@@ -62,7 +64,7 @@ final class BreakerProjectionTest {
     @Test
     void sharedStateIsShownUnlessItIsOfAnotherVersion() {
         ManualOverride override = ManualOverride.forcedOpen("maintenance", Duration.ofMinutes(1));
-        SharedState open = new SharedState(new CircuitState.Open(7, 1), 1, override);
+        SharedState open = new SharedState(new CircuitState(State.OPEN, 7, 1), 1, override);
 
         assertThat(apply(true, put(STATE, open.encode())))
                 .containsEntry("shop/payments", new BreakerSnapshot(State.OPEN, 7, Optional.of(override), List.of()));

@@ -14,7 +14,7 @@ final class CallTimingTest {
     @ParameterizedTest
     @CsvSource({"0,1", "20,1", "1999,1", "2000,2", "3999,2", "4000,4", "64000,64", "10000000,64"})
     void shareOfTimedCallsFallsWithTheRate(long callsPerSecond, int oneIn) {
-        assertThat(Circuit.timedOneIn(callsPerSecond)).isEqualTo(oneIn);
+        assertThat(CallSampler.timedOneIn(callsPerSecond)).isEqualTo(oneIn);
     }
 
     @Test
@@ -31,14 +31,20 @@ final class CallTimingTest {
     void shareOfSlowCallsIsRightForEveryPattern(int everyHowMany) {
         for (int oneIn = 2; oneIn <= 64; oneIn *= 2) {
             CallSampler sampler = new CallSampler();
-            CallWindow window = new CallWindow();
+            CircuitBreakerOptions options = CircuitBreakerOptions.builder()
+                    .slidingWindowType(CircuitBreakerOptions.SlidingWindowType.TIME_BASED)
+                    .build();
+            CallWindow window = new CallWindow(options);
             int calls = oneIn * 10_000;
             for (int i = 0; i < calls; i++) {
                 boolean slow = i % everyHowMany == 0;
-                window.newest().succeeded(sampler.picks(oneIn) && slow ? oneIn : 0);
+                window.addOutcome(false);
+                if (sampler.picks(oneIn)) {
+                    window.addSpeed(slow, oneIn);
+                }
             }
 
-            CircuitBreaker.CallCounts counts = window.counts();
+            CircuitBreaker.CallCounts counts = window.read(options).counts();
             assertThat(counts.calls()).isEqualTo(calls);
             assertThat((double) counts.slow() / calls)
                     .as("one in %d is timed", oneIn)
@@ -47,29 +53,14 @@ final class CallTimingTest {
     }
 
     @Test
-    void estimateNeverExceedsTheCalls() {
-        CallWindow window = new CallWindow();
-        window.newest().succeeded(64);
-        window.newest().failed(0);
+    void oneSampledSlowCallDoesNotFillASmallWindow() {
+        CircuitBreakerOptions options = CircuitBreakerOptions.builder().build();
+        CallWindow window = new CallWindow(options);
+        for (int i = 0; i < 64; i++) {
+            window.addOutcome(false);
+        }
+        window.addSpeed(true, 64);
 
-        assertThat(window.counts()).isEqualTo(new CircuitBreaker.CallCounts(2, 1, 2));
-    }
-
-    @Test
-    void rateIsThatOfTheLastWholeSecond() {
-        CallWindow window = new CallWindow();
-        window.newest().succeeded(0);
-        assertThat(window.callsOfLastSecond()).isZero();
-
-        window.advance(1, 10);
-        window.newest().succeeded(0);
-        window.newest().failed(0);
-        assertThat(window.callsOfLastSecond()).isEqualTo(1);
-        window.advance(1, 10);
-        assertThat(window.callsOfLastSecond()).isEqualTo(2);
-        window.advance(2, 10);
-        assertThat(window.callsOfLastSecond())
-                .as("nothing happened in the second before")
-                .isZero();
+        assertThat(window.read(options).counts()).isEqualTo(new CircuitBreaker.CallCounts(64, 0, 1));
     }
 }

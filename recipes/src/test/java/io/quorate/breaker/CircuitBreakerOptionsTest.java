@@ -20,29 +20,31 @@ final class CircuitBreakerOptionsTest {
     void everyOptionExceptThePredicatesIsSetByItsName() {
         CircuitBreakerOptions config = options(Map.ofEntries(
                 Map.entry("enabled", "false"),
-                Map.entry("requestVolumeThreshold", "7"),
-                Map.entry("failureRatio", "0.3"),
-                Map.entry("minimumResponseTime", "250ms"),
-                Map.entry("slowRatio", "0.9"),
-                Map.entry("openCircuitDuration", "PT1M30S"),
-                Map.entry("sleepWindow", "2 m"),
-                Map.entry("permittedProbes", "5"),
+                Map.entry("minimumNumberOfCalls", "7"),
+                Map.entry("failureRateThreshold", "30"),
+                Map.entry("slowCallDurationThreshold", "250ms"),
+                Map.entry("slowCallRateThreshold", "90"),
+                Map.entry("waitDurationInOpenState", "PT1M30S"),
+                Map.entry("consecutiveFailureThreshold", "4"),
+                Map.entry("permittedNumberOfCallsInHalfOpenState", "5"),
                 Map.entry("probeTimeout", "1h"),
-                Map.entry("rollingWindow", "30s"),
+                Map.entry("slidingWindowType", "TIME_BASED"),
+                Map.entry("slidingWindowSize", "30"),
                 Map.entry("minimumVotingInstances", " 2 ")));
 
         assertThat(config)
                 .isEqualTo(DEFAULTS.toBuilder()
                         .enabled(false)
-                        .requestVolumeThreshold(7)
-                        .failureRatio(0.3)
-                        .minimumResponseTime(Duration.ofMillis(250))
-                        .slowRatio(0.9)
-                        .openCircuitDuration(Duration.ofSeconds(90))
-                        .sleepWindow(Duration.ofMinutes(2))
-                        .permittedProbes(5)
+                        .minimumNumberOfCalls(7)
+                        .failureRateThreshold(30)
+                        .slowCallDurationThreshold(Duration.ofMillis(250))
+                        .slowCallRateThreshold(90)
+                        .waitDurationInOpenState(Duration.ofSeconds(90))
+                        .permittedNumberOfCallsInHalfOpenState(5)
                         .probeTimeout(Duration.ofHours(1))
-                        .rollingWindow(Duration.ofSeconds(30))
+                        .consecutiveFailureThreshold(4)
+                        .slidingWindowType(CircuitBreakerOptions.SlidingWindowType.TIME_BASED)
+                        .slidingWindowSize(30)
                         .minimumVotingInstances(2)
                         .build());
     }
@@ -50,43 +52,44 @@ final class CircuitBreakerOptionsTest {
     @Test
     void optionWithoutAPropertyKeepsItsValue() {
         CircuitBreakerOptions seven =
-                CircuitBreakerOptions.builder().requestVolumeThreshold(7).build();
+                CircuitBreakerOptions.builder().minimumNumberOfCalls(7).build();
         assertThat(seven.toBuilder().properties(Map.of()).build()).isEqualTo(seven);
         assertThat(options(Map.of())).isEqualTo(DEFAULTS);
-        assertThat(options(Map.of("minimumResponseTime", "0"))).isEqualTo(DEFAULTS);
+        assertThat(options(Map.of("slowCallDurationThreshold", "0"))).isEqualTo(DEFAULTS);
     }
 
     @Test
     void nameIsFoundInEverySpelling() {
-        for (String name : List.of("failureRatio", "failure-ratio", "failure_ratio", "FAILURE_RATIO")) {
-            assertThat(options(Map.of(name, "0.3")).failureRatio()).isEqualTo(0.3);
+        for (String name : List.of(
+                "failureRateThreshold", "failure-rate-threshold", "failure_rate_threshold", "FAILURE_RATE_THRESHOLD")) {
+            assertThat(options(Map.of(name, "30")).failureRateThreshold()).isEqualTo(30);
         }
     }
 
     @Test
     void twoSpellingsOfOneNameAreRefusedTogether() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> options(Map.of("failure-ratio", "0.3", "failureRatio", "0.3")))
-                .withMessage("failureRatio: occurs twice, as 'failure-ratio' and as 'failureRatio'; remove one");
+                .isThrownBy(() -> options(Map.of("failure-rate-threshold", "30", "failureRateThreshold", "30")))
+                .withMessage(
+                        "failureRateThreshold: occurs twice, as 'failure-rate-threshold' and as 'failureRateThreshold'; remove one");
     }
 
     @Test
     void unknownNameIsRefusedWithTheKnownNames() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> options(Map.of("failureRate", "0.3")))
-                .withMessage("failureRate: unknown key; there are enabled, requestVolumeThreshold, failureRatio,"
-                        + " minimumResponseTime, slowRatio, openCircuitDuration, sleepWindow, permittedProbes,"
-                        + " probeTimeout, rollingWindow, minimumVotingInstances");
+                .withMessageStartingWith("failureRate: unknown key; there are enabled, failureRateThreshold,")
+                .withMessageEndingWith("probeTimeout, minimumVotingInstances");
     }
 
     @ParameterizedTest
     @CsvSource({
         "enabled, yes, 'a boolean, true or false'",
-        "requestVolumeThreshold, many, 'an int'",
-        "failureRatio, 30%, 'a number'",
-        "failureRatio, NaN, 'a number'",
-        "openCircuitDuration, 5, 'a duration, such as 30s, 250ms or PT30S'",
-        "sleepWindow, soon, 'a duration, such as 30s, 250ms or PT30S'",
+        "minimumNumberOfCalls, many, 'an int'",
+        "failureRateThreshold, 30%, 'a number'",
+        "failureRateThreshold, NaN, 'a number'",
+        "waitDurationInOpenState, 5, 'a duration, such as 30s, 250ms or PT30S'",
+        "probeTimeout, soon, 'a duration, such as 30s, 250ms or PT30S'",
     })
     void unreadableValueIsRefusedWithTheValidForm(String name, String value, String form) {
         assertThatIllegalArgumentException()
@@ -97,16 +100,15 @@ final class CircuitBreakerOptionsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "requestVolumeThreshold, 0, must be at least 1",
-        "failureRatio, 0, must be above 0 and at most 1",
-        "slowRatio, 1.01, must be above 0 and at most 1",
-        "minimumResponseTime, PT-1S, must be between PT0S and",
-        "openCircuitDuration, 0, must be between PT0.001S and",
-        "sleepWindow, 0, must be between PT0.001S and",
-        "permittedProbes, 61, must be between 1 and 60",
+        "minimumNumberOfCalls, 0, must be at least 1",
+        "failureRateThreshold, 0.5, must be a percentage between 1 and 100",
+        "slowCallRateThreshold, 101, must be a percentage between 1 and 100",
+        "slowCallDurationThreshold, PT-1S, must be between PT0S and",
+        "waitDurationInOpenState, 0, must be between PT0.001S and",
+        "consecutiveFailureThreshold, -1, must be at least 0",
+        "permittedNumberOfCallsInHalfOpenState, 0, must be at least 1",
         "probeTimeout, 0, must be between PT0.001S and",
-        "rollingWindow, 1s, must be between PT2S and PT5M",
-        "rollingWindow, 2500ms, is in whole seconds",
+        "slidingWindowSize, 0, must be between 1 and 1000000",
         "minimumVotingInstances, -1, must be at least 0",
     })
     void valueOutOfItsRangeIsRefusedWithTheRange(String name, String value, String range) {
@@ -114,6 +116,25 @@ final class CircuitBreakerOptionsTest {
                 .isThrownBy(() -> options(Map.of(name, value)))
                 .withMessageStartingWith(name + " " + range)
                 .withMessageContaining("but is ");
+    }
+
+    @Test
+    void countBasedWindowAlwaysHoldsTheMinimumNumberOfCalls() {
+        assertThat(options(Map.of("slidingWindowSize", "5")).minimumNumberOfCalls())
+                .isEqualTo(5);
+        assertThat(options(Map.of("minimumNumberOfCalls", "500")).slidingWindowSize())
+                .isEqualTo(500);
+    }
+
+    @Test
+    void waitFollowsTheIntervalFunctionUpToAYear() {
+        CircuitBreakerOptions options = DEFAULTS.toBuilder()
+                .waitIntervalFunctionInOpenState(round -> Duration.ofSeconds(1L << round))
+                .build();
+
+        assertThat(options.waitDurationInOpenState()).hasSeconds(2);
+        assertThat(Duration.ofNanos(options.waitNanos(2))).hasSeconds(8);
+        assertThat(Duration.ofNanos(options.waitNanos(1_000))).hasDays(365);
     }
 
     private static CircuitBreakerOptions options(Map<String, String> properties) {

@@ -24,43 +24,43 @@ final class GuardedBackendOptionsTest {
                         "name must not be blank",
                         config -> config.toBuilder().name(" ").build()),
                 refused(
-                        "requestVolumeThreshold must be at least 1",
+                        "minimumNumberOfCalls must be at least 1",
                         config -> config.toBuilder()
-                                .requestVolumeThreshold(0)
-                                .failureRatio(0.5)
-                                .minimumResponseTime(SECOND)
+                                .minimumNumberOfCalls(0)
+                                .failureRateThreshold(50)
+                                .slowCallDurationThreshold(SECOND)
                                 .rollingWindow(WINDOW)
                                 .build()),
                 refused(
-                        "failureRatio must be above 0 and at most 1",
+                        "failureRateThreshold must be a percentage between 1 and 100",
                         config -> config.toBuilder()
-                                .requestVolumeThreshold(1)
-                                .failureRatio(1.1)
-                                .minimumResponseTime(SECOND)
+                                .minimumNumberOfCalls(1)
+                                .failureRateThreshold(0.5)
+                                .slowCallDurationThreshold(SECOND)
                                 .rollingWindow(WINDOW)
                                 .build()),
                 refused(
-                        "minimumResponseTime must be between PT0.001S and PT5S",
+                        "slowCallDurationThreshold must be between PT0.001S and PT5S",
                         config -> config.toBuilder()
-                                .requestVolumeThreshold(1)
-                                .failureRatio(0.5)
-                                .minimumResponseTime(WINDOW)
+                                .minimumNumberOfCalls(1)
+                                .failureRateThreshold(50)
+                                .slowCallDurationThreshold(WINDOW)
                                 .rollingWindow(WINDOW)
                                 .build()),
                 refused(
                         "rollingWindow must be between PT2S and PT5M",
                         config -> config.toBuilder()
-                                .requestVolumeThreshold(1)
-                                .failureRatio(0.5)
-                                .minimumResponseTime(SECOND)
+                                .minimumNumberOfCalls(1)
+                                .failureRateThreshold(50)
+                                .slowCallDurationThreshold(SECOND)
                                 .rollingWindow(SECOND)
                                 .build()),
                 refused(
                         "rollingWindow is in whole seconds",
                         config -> config.toBuilder()
-                                .requestVolumeThreshold(1)
-                                .failureRatio(0.5)
-                                .minimumResponseTime(SECOND)
+                                .minimumNumberOfCalls(1)
+                                .failureRateThreshold(50)
+                                .slowCallDurationThreshold(SECOND)
                                 .rollingWindow(Duration.ofMillis(2500))
                                 .build()),
                 refused(
@@ -85,16 +85,16 @@ final class GuardedBackendOptionsTest {
                                 .describeInterval(Duration.ZERO)
                                 .build()),
                 refused(
-                        "openCircuitDuration must be between PT0.001S and PT1S",
+                        "waitDurationInOpenState must be between PT0.001S and PT1S",
                         config -> config.toBuilder()
-                                .openCircuitDuration(WINDOW)
-                                .maximumOpenCircuitDuration(SECOND)
+                                .waitDurationInOpenState(WINDOW)
+                                .maxWaitDurationInOpenState(SECOND)
                                 .build()),
                 refused(
-                        "maximumOpenCircuitDuration must be between PT0.001S and PT24H",
+                        "maxWaitDurationInOpenState must be between PT0.001S and PT24H",
                         config -> config.toBuilder()
-                                .openCircuitDuration(SECOND)
-                                .maximumOpenCircuitDuration(Duration.ofDays(2))
+                                .waitDurationInOpenState(SECOND)
+                                .maxWaitDurationInOpenState(Duration.ofDays(2))
                                 .build()));
     }
 
@@ -122,15 +122,15 @@ final class GuardedBackendOptionsTest {
     @Test
     void boundsAreAccepted() {
         assertThatCode(() -> GuardedBackendOptions.builder()
-                        .requestVolumeThreshold(1)
-                        .failureRatio(1)
-                        .minimumResponseTime(SECOND)
+                        .minimumNumberOfCalls(1)
+                        .failureRateThreshold(1)
+                        .slowCallDurationThreshold(SECOND)
                         .rollingWindow(Duration.ofSeconds(2))
                         .minimumServingMembers(0)
                         .maximumConnections(1)
                         .describeInterval(Duration.ofMillis(10))
-                        .openCircuitDuration(SECOND)
-                        .maximumOpenCircuitDuration(SECOND)
+                        .waitDurationInOpenState(SECOND)
+                        .maxWaitDurationInOpenState(SECOND)
                         .build())
                 .doesNotThrowAnyException();
     }

@@ -13,10 +13,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class OpeningDecisionTest {
 
     private static final CircuitBreakerOptions OPTIONS = CircuitBreakerOptions.builder()
-            .minimumResponseTime(Duration.ofSeconds(1))
+            .slowCallDurationThreshold(Duration.ofSeconds(1))
             .build();
 
-    /** Each instance is written as calls/failures/slow. The first one decides. */
+    /** Each instance is written as calls/failures/slow, and optionally its failures in a row. */
     @ParameterizedTest
     @CsvSource({
         "20/10/0, for all",
@@ -24,22 +24,31 @@ final class OpeningDecisionTest {
         "20/9/9, not",
         "19/19/19, not",
         "10/5/0 10/5/0, for all",
-        "20/20/0 0/0/0 0/0/0, for all",
-        "0/0/0 20/20/0, for all",
+        "20/20/0 0/0/0 0/0/0, alone",
+        "100/10/0/10, for all",
+        "100/9/0/9, not",
+        "19/19/0/19, not",
+        "100/10/0/10 100/10/0/10 100/0/0, for all",
+        "100/19/0/19 100/1/0/1, alone",
+        "100/7/0/7 100/7/0/7 100/6/0/6 100/0/0, for all",
+        "100/7/0/7 100/6/0/6 100/6/0/6 100/0/0, not",
+        "100/7/0/7 100/7/0/7 100/7/0/7 100/0/0 100/0/0, not",
         "0/0/0 20/20/0 1/0/0, not",
         "20/20/0 1/0/0, alone",
         "20/20/0 1/1/0 1/0/0, for all",
         "20/20/0 1/1/0 99/0/0, alone"
     })
     void breakerOpensAtItsThresholds(String instances, String opens) {
-        List<CallCounts> counts = Stream.of(instances.split(" ", -1))
+        List<RecentCalls> counts = Stream.of(instances.split(" ", -1))
                 .map(each -> Stream.of(each.split("/", -1))
                         .mapToLong(Long::parseLong)
                         .toArray())
-                .map(numbers -> new CallCounts(numbers[0], numbers[1], numbers[2]))
+                .map(numbers -> new RecentCalls(
+                        new CallCounts(numbers[0], numbers[1], numbers[2]), numbers.length > 3 ? numbers[3] : 0))
                 .toList();
 
-        assertThat(OpeningDecision.of(counts.get(0), counts.subList(1, counts.size()), OPTIONS))
-                .isEqualTo(new OpeningDecision(opens.equals("for all"), opens.equals("alone"), counts.size() == 1));
+        String first = OpeningDecision.opensAlone(counts.get(0), OPTIONS) ? "alone" : "not";
+        assertThat(OpeningDecision.opensForAll(counts, OPTIONS) ? "for all" : first)
+                .isEqualTo(opens);
     }
 }

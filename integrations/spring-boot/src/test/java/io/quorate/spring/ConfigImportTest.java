@@ -192,8 +192,8 @@ final class ConfigImportTest extends ImportFixture {
         assertRefused(set("stock.every", "often"), "the value is not valid (Shop.countStock)");
         assertThat(prices.check(set("stock.every", "5m")).reasons()).isEmpty();
         assertRefused(set("cleaner.days", "x"), "no valid int");
-        assertRefused(set("quorate.breakers.defaults.failure-ratio", "9"), "quorate.breakers: refused with");
-        assertThat(prices.check(set("quorate.breakers.instances.bank.failure-ratio", "0.9"))
+        assertRefused(set("quorate.breakers.defaults.failure-rate-threshold", "900"), "quorate.breakers: refused with");
+        assertThat(prices.check(set("quorate.breakers.instances.bank.failure-rate-threshold", "90"))
                         .reasons())
                 .isEmpty();
         assertRefused(set("gifts.enabled", "true"), "before Quorate connects");

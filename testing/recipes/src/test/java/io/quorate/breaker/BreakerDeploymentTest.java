@@ -155,7 +155,7 @@ final class BreakerDeploymentTest extends RecipeContract {
         Quorate old = open("a");
         CircuitBreaker lasting = breaker(
                 old,
-                DEFAULTS.toBuilder().openCircuitDuration(Duration.ofDays(1)).build());
+                DEFAULTS.toBuilder().waitDurationInOpenState(Duration.ofDays(1)).build());
         trip(lasting);
         await(old.closeAsync());
 
@@ -182,7 +182,8 @@ final class BreakerDeploymentTest extends RecipeContract {
 
     @Test
     void instancesWithRareCallsYieldTheirPermitsToABusyOne() {
-        CircuitBreakerOptions one = DEFAULTS.toBuilder().permittedProbes(1).build();
+        CircuitBreakerOptions one =
+                DEFAULTS.toBuilder().permittedNumberOfCallsInHalfOpenState(1).build();
         CircuitBreaker busy = breaker(open("busy"), one);
         List<CircuitBreaker> quiet = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
@@ -205,8 +206,8 @@ final class BreakerDeploymentTest extends RecipeContract {
     void instanceThatMissesAWholeCycleForgetsItsOldCalls() {
         CircuitBreakerOptions quick = DEFAULTS.toBuilder()
                 .minimumVotingInstances(1)
-                .openCircuitDuration(Duration.ofMillis(100))
-                .permittedProbes(1)
+                .waitDurationInOpenState(Duration.ofMillis(100))
+                .permittedNumberOfCallsInHalfOpenState(1)
                 .build();
         Quorate away = open("away", SESSION_TIMEOUT);
         CircuitBreaker late = breaker(away, quick);

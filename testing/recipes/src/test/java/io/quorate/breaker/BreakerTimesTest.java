@@ -32,9 +32,9 @@ final class BreakerTimesTest extends RecipeContract {
     private static final Duration SLOW = Duration.ofMillis(100);
     private static final CircuitBreakerOptions OPTIONS = CircuitBreakerOptions.builder()
             .minimumVotingInstances(1)
-            .minimumResponseTime(SLOW)
-            .sleepWindow(Duration.ofSeconds(8))
-            .permittedProbes(1)
+            .slowCallDurationThreshold(SLOW)
+            .waitIntervalFunctionInOpenState(round -> Duration.ofSeconds(round == 1 ? 5 : 8))
+            .permittedNumberOfCallsInHalfOpenState(1)
             .build();
 
     private final ModelFixture model = new ModelFixture(1, Duration.ZERO);
@@ -66,7 +66,9 @@ final class BreakerTimesTest extends RecipeContract {
         assertThat(events)
                 .filteredOn(BreakerEvent.Calls.class::isInstance)
                 .containsExactly(
-                        new BreakerEvent.Calls(NAME, 2, 1, 2, 0),
+                        // The first tick comes during these calls.
+                        new BreakerEvent.Calls(NAME, 1, 0, 1, 0),
+                        new BreakerEvent.Calls(NAME, 1, 1, 1, 0),
                         new BreakerEvent.Calls(NAME, 0, 0, 0, 1),
                         new BreakerEvent.Calls(NAME, 0, 0, 0, 1));
         assertThat(events)
@@ -81,7 +83,7 @@ final class BreakerTimesTest extends RecipeContract {
     void rejectionSaysWhenToTryAgain() {
         CircuitBreaker breaker = breaker(client());
         assertThat(breaker.view().retryAfter()).isEmpty();
-        trip(breaker);
+        fail(breaker);
         pass(2);
 
         assertThat(breaker.view().retryAfter()).contains(Duration.ofSeconds(3));
@@ -134,7 +136,7 @@ final class BreakerTimesTest extends RecipeContract {
         model.cut(session);
 
         eventually(() -> breaker.view().authority() == Authority.DETACHED, "it decides alone");
-        assertThat(breaker.view().retryAfter()).contains(OPTIONS.openCircuitDuration());
+        assertThat(breaker.view().retryAfter()).contains(OPTIONS.waitDurationInOpenState());
         model.restore(session);
     }
 
@@ -196,8 +198,7 @@ final class BreakerTimesTest extends RecipeContract {
     void permitThatArrivesAfterTheBreakerWasDisabledIsReleased() {
         CircuitBreaker breaker = breaker(client());
         trip(breaker);
-        pass(6);
-        assertThat(breaker.tryAcquirePermission()).isEmpty();
+        assertThat(permits()).as("the request is under way").isEmpty();
 
         breaker.reconfigure(OPTIONS.toBuilder().enabled(false).build());
 
@@ -255,19 +256,13 @@ final class BreakerTimesTest extends RecipeContract {
         Quorate client = client();
         CircuitBreaker breaker = breaker(client);
         await(client.closeAsync());
-        breaker.reconfigure(OPTIONS.toBuilder().openCircuitDuration(SLOW).build());
+        breaker.reconfigure(OPTIONS.toBuilder().waitDurationInOpenState(SLOW).build());
         pass(1);
         fail(breaker);
-        pass(Duration.ofMillis(999));
-        assertThat(breaker.view().state()).as("it judges once a second").isEqualTo(State.CLOSED);
-        pass(Duration.ofMillis(1));
         assertThat(breaker.view().state()).isEqualTo(State.OPEN);
 
         pass(SLOW);
 
-        assertThat(breaker.tryAcquirePermission())
-                .as("the call that notices the end of the wait")
-                .isEmpty();
         breaker.acquirePermission().onSuccess();
         assertThat(breaker.view().state()).isEqualTo(State.CLOSED);
         assertThat(breaker.view().window()).as("the old failures are forgotten").isEqualTo(CallCounts.NONE);
@@ -278,9 +273,10 @@ final class BreakerTimesTest extends RecipeContract {
         CircuitBreaker breaker = breaker(client());
         breaker.reconfigure(OPTIONS.toBuilder()
                 .minimumVotingInstances(2)
-                .openCircuitDuration(Duration.ofHours(1))
+                .waitDurationInOpenState(Duration.ofHours(1))
                 .build());
-        trip(breaker);
+        fail(breaker);
+        pass(3);
         assertThat(breaker.view().authority()).isEqualTo(Authority.INSTANCE);
 
         await(breaker.overrideAsync(ManualOverride.disabled("repair", Duration.ofSeconds(1))));
@@ -298,9 +294,42 @@ final class BreakerTimesTest extends RecipeContract {
         fail(breaker);
 
         pass(Duration.ofMillis(1_090));
-        assertThat(breaker.view().state()).isEqualTo(State.CLOSED);
-        pass(Duration.ofMillis(1_050));
+        assertThat(breaker.view().authority()).isEqualTo(Authority.INSTANCE);
+        pass(Duration.ofMillis(50));
         assertThat(breaker.view().epoch()).isOne();
+    }
+
+    @Test
+    void unpairedOutcomeCountsOnlyInTheStateWhereItsCallBegan() {
+        CircuitBreaker breaker = breaker(client());
+        breaker.reconfigure(
+                OPTIONS.toBuilder().slowCallDurationThreshold(Duration.ZERO).build());
+        UnpairedCalls calls = UnpairedCalls.of(breaker);
+        trip(breaker);
+        pass(6);
+        assertThat(calls.tryAcquire()).isTrue();
+        assertThat(calls.tryAcquire()).isFalse();
+        pass(1);
+
+        calls.record(true, Duration.ofSeconds(8).toNanos());
+        calls.record(false, Duration.ofSeconds(1).toNanos());
+        calls.record(true, Duration.ofSeconds(8).toNanos());
+
+        assertThat(breaker.state()).isEqualTo(State.CLOSED);
+        assertThat(breaker.view().window()).isEqualTo(CallCounts.NONE);
+    }
+
+    @Test
+    void successThatCompletesTheMinimumOpensAtOnce() {
+        CircuitBreaker breaker = breaker(client());
+        UnpairedCalls calls = UnpairedCalls.of(breaker);
+
+        for (int i = 0; i < 20; i++) {
+            assertThat(calls.tryAcquire()).isTrue();
+            calls.record(i < 10, 0);
+        }
+
+        assertThat(calls.tryAcquire()).isFalse();
     }
 
     private Quorate client() {
@@ -314,14 +343,14 @@ final class BreakerTimesTest extends RecipeContract {
     }
 
     private static void fail(CircuitBreaker breaker) {
-        for (int i = 0; i < OPTIONS.requestVolumeThreshold(); i++) {
+        for (int i = 0; i < OPTIONS.minimumNumberOfCalls(); i++) {
             breaker.acquirePermission().onError(new IOException("the service is down"));
         }
     }
 
     private void trip(CircuitBreaker breaker) {
         fail(breaker);
-        eventually(() -> breaker.view().state() == State.OPEN, "the breaker opens");
+        eventually(() -> breaker.view().epoch() > 0, "the breaker opens for all");
     }
 
     /** Tries calls until one may pass. */

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It always checks that each state follows from the one before it, and that nothing changes under an override. A
  * permit must be owned, and belong to the state and to one of the slots. No two instances may disagree about the state
- * at one revision (N11). The running probes and the recorded successes of a round never exceed the permitted number.
+ * at one revision (N11). The probes of a round never exceed the permitted number.
  */
 final class BreakerWorld implements AutoCloseable {
 
@@ -45,6 +44,8 @@ final class BreakerWorld implements AutoCloseable {
 
     /** The probes that are under way. */
     private final List<Call> probes = new ArrayList<>();
+
+    private final List<Call> answered = new ArrayList<>();
 
     BreakerWorld(long seed, CircuitBreakerOptions config) {
         this.fixture = new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
@@ -166,7 +167,9 @@ final class BreakerWorld implements AutoCloseable {
         }
 
         void end(boolean succeeds) {
-            forget();
+            if (probes.remove(this) && isPermitted()) {
+                answered.add(this);
+            }
             instance.end(permission, succeeds);
         }
 
@@ -178,23 +181,15 @@ final class BreakerWorld implements AutoCloseable {
 
     private void probeBegins(Call probe) {
         probes.add(probe);
-        // A success counts once the state says so. Until then its permit exists, or the success is lost.
         long count = probes.stream()
                         .filter(other -> other.epoch == probe.epoch && other.isPermitted())
                         .count()
-                + passed(probe.epoch);
-        if (count > config.permittedProbes()) {
+                + answered.stream()
+                        .filter(other -> other.epoch == probe.epoch && other.isPermitted())
+                        .count();
+        if (count > config.permittedNumberOfCallsInHalfOpenState()) {
             violations.add(count + " probes in epoch " + probe.epoch);
         }
-    }
-
-    private long passed(long epoch) {
-        return history.get(history.size() - 1).circuitState() instanceof CircuitState.HalfOpen half
-                        && half.epoch() == epoch
-                ? IntStream.range(0, config.permittedProbes())
-                        .filter(half::hasPassed)
-                        .count()
-                : 0;
     }
 
     // ---------------------------------------------------------------- invariants
@@ -232,30 +227,23 @@ final class BreakerWorld implements AutoCloseable {
         }
     }
 
-    private boolean follows(CircuitState last, CircuitState next) {
-        List<CircuitState.Trigger> triggers = new ArrayList<>(List.of(
-                new CircuitState.ThresholdCrossed(), new CircuitState.WaitOver(), new CircuitState.ProbeFailed()));
-        for (int slot = 0; slot < config.permittedProbes(); slot++) {
-            if (!(last instanceof CircuitState.HalfOpen half && half.hasPassed(slot))) {
-                triggers.add(new CircuitState.ProbePassed(slot));
-            }
-        }
-        return triggers.stream()
-                .anyMatch(trigger -> CircuitState.next(last, trigger, config.permittedProbes())
-                        .equals(next));
+    private static boolean follows(CircuitState last, CircuitState next) {
+        return next.state() != last.state()
+                && !(last.isClosed() && next.isHalfOpen())
+                && last.to(next.state()).equals(next);
     }
 
     private void checkPermit(Entry permit) {
         permits.put(permit.key(), permit);
         CircuitState circuitState = history.get(history.size() - 1).circuitState();
-        String[] name = permit.key().name().split("-", 2);
+
         if (!permit.isSessionOwned()) {
             violations.add("a permit would outlive its owner: " + permit.key());
         }
-        if (!(circuitState instanceof CircuitState.HalfOpen) || circuitState.epoch() != Long.parseLong(name[0])) {
+        if (circuitState.isClosed()) {
             violations.add("a permit of another time: " + permit.key() + " in " + circuitState);
         }
-        if (Integer.parseInt(name[1]) >= config.permittedProbes()) {
+        if (Integer.parseInt(permit.key().name()) >= config.permittedNumberOfCallsInHalfOpenState()) {
             violations.add("a permit too many: " + permit.key());
         }
     }

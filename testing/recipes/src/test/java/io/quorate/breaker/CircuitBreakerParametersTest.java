@@ -34,32 +34,36 @@ final class CircuitBreakerParametersTest {
     @SuppressWarnings("ImmutableEnumChecker") // Functions have no state.
     private enum Parameter {
         ENABLED("enabled", "false", false, CircuitBreakerOptions::enabled, builder -> builder.enabled(false)),
-        REQUEST_VOLUME_THRESHOLD(
-                "requestVolumeThreshold",
+        MINIMUM_NUMBER_OF_CALLS(
+                "minimumNumberOfCalls",
                 "7",
                 7,
-                CircuitBreakerOptions::requestVolumeThreshold,
-                builder -> builder.requestVolumeThreshold(7)),
-        SLEEP_WINDOW(
-                "sleepWindow",
+                CircuitBreakerOptions::minimumNumberOfCalls,
+                builder -> builder.minimumNumberOfCalls(7)),
+        PROBE_TIMEOUT(
+                "probeTimeout",
                 "2s",
                 Duration.ofSeconds(2),
-                CircuitBreakerOptions::sleepWindow,
-                builder -> builder.sleepWindow(Duration.ofSeconds(2))),
-        FAILURE_RATIO(
-                "failureRatio", "0.3", 0.3, CircuitBreakerOptions::failureRatio, builder -> builder.failureRatio(0.3)),
-        MINIMUM_RESPONSE_TIME(
-                "minimumResponseTime",
+                CircuitBreakerOptions::probeTimeout,
+                builder -> builder.probeTimeout(Duration.ofSeconds(2))),
+        FAILURE_RATE_THRESHOLD(
+                "failureRateThreshold",
+                "30",
+                30.0,
+                CircuitBreakerOptions::failureRateThreshold,
+                builder -> builder.failureRateThreshold(30)),
+        SLOW_CALL_DURATION_THRESHOLD(
+                "slowCallDurationThreshold",
                 "250ms",
                 Duration.ofMillis(250),
-                CircuitBreakerOptions::minimumResponseTime,
-                builder -> builder.minimumResponseTime(Duration.ofMillis(250))),
-        OPEN_CIRCUIT_DURATION(
-                "openCircuitDuration",
+                CircuitBreakerOptions::slowCallDurationThreshold,
+                builder -> builder.slowCallDurationThreshold(Duration.ofMillis(250))),
+        WAIT_DURATION_IN_OPEN_STATE(
+                "waitDurationInOpenState",
                 "1m",
                 Duration.ofMinutes(1),
-                CircuitBreakerOptions::openCircuitDuration,
-                builder -> builder.openCircuitDuration(Duration.ofMinutes(1)));
+                CircuitBreakerOptions::waitDurationInOpenState,
+                builder -> builder.waitDurationInOpenState(Duration.ofMinutes(1)));
 
         private final String key;
         private final String text;
@@ -123,12 +127,12 @@ final class CircuitBreakerParametersTest {
     @Test
     void fileIsRefusedWithAllThatIsWrongInIt(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("breaker.properties");
-        Files.writeString(file, "failureRatio=2\nsleepWindow=soon\nenabled=false\n");
+        Files.writeString(file, "failureRateThreshold=200\nprobeTimeout=soon\nenabled=false\n");
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> options(file))
-                .withMessageContaining("failureRatio must be above 0 and at most 1, but is 2.0")
-                .withMessageContaining("sleepWindow: the value is not a duration");
+                .withMessageContaining("failureRateThreshold must be a percentage between 1 and 100, but is 200.0")
+                .withMessageContaining("probeTimeout: the value is not a duration");
     }
 
     /** With nothing but a publish, while the breaker runs. */

@@ -72,6 +72,7 @@ final class ForeignBreakerDataTest {
                 "windows/x",
                 "windows/x/y",
                 "permits/x",
+                "permits/",
                 "permits/0-0",
                 "permits/2-x",
                 "permits/2-99999999999999999999",
@@ -79,7 +80,7 @@ final class ForeignBreakerDataTest {
                 "foreign/x"
             })
     void foreignEntryDoesNotKeepABreakerFromItsWork(String place) {
-        String counts = "calls=999999999999999999\nfailures=999999999999999999\nslow=0";
+        String counts = "calls=999999999999999999\nfailures=999999999999999999\nslow=0\nstreak=0\npauseSeconds=1";
         for (int i = 0; i < 12; i++) {
             model.await(session.commit(Commit.builder()
                     .create(ROOT.resolve(place + i), Bytes.utf8("quorate breaker window 1\nepoch=0\n" + counts))
@@ -118,7 +119,8 @@ final class ForeignBreakerDataTest {
         model.eventually(
                 () -> {
                     breaker.tryAcquirePermission().ifPresent(CircuitBreaker.Permission::onSuccess);
-                    return breaker.view().state() == CircuitBreaker.State.CLOSED;
+                    return breaker.view().state() == CircuitBreaker.State.CLOSED
+                            && breaker.view().authority() != CircuitBreaker.Authority.INSTANCE;
                 },
                 "the breaker closes");
     }

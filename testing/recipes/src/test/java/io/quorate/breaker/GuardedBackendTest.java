@@ -41,9 +41,9 @@ final class GuardedBackendTest {
     private static final Key QUEUE = Key.of("/queue");
     private static final GuardedBackendOptions CONFIG =
             GuardedBackendOptions.builder().name("store").build();
-    private static final Duration SLOW = CONFIG.minimumResponseTime();
+    private static final Duration SLOW = CONFIG.slowCallDurationThreshold();
     private static final Duration LOOK = CONFIG.describeInterval();
-    private static final Duration OPEN = CONFIG.openCircuitDuration();
+    private static final Duration OPEN = CONFIG.waitDurationInOpenState();
 
     private final ModelFixture model = new ModelFixture(1, Duration.ZERO);
     private final TamperedBackend backend = new TamperedBackend(model.backend());
@@ -504,7 +504,7 @@ final class GuardedBackendTest {
     /** Has operations fail until the guard opens. */
     private void fail(Session session) {
         backend.answerWith(GuardedBackendTest::unavailable);
-        readTimes(session, CONFIG.requestVolumeThreshold());
+        readTimes(session, CONFIG.minimumNumberOfCalls());
         assertThat(state()).isEqualTo(CircuitBreaker.State.OPEN);
     }
 

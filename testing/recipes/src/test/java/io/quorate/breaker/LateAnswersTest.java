@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Calls that end in a later state than they began in, and probes that end after their timeout, count for nothing.
+ * Calls that end in a later state than they began in count for nothing, except for probes that succeed.
  *
  * <p>Here such late calls lie: they succeed while the service is down, and fail while it is healthy. All other calls
  * tell the truth. So the breaker must not close while the service is down, and must not open again once it is healthy.
@@ -44,10 +44,9 @@ final class LateAnswersTest {
     void lateAnswersNeitherOpenNorCloseABreaker(Meanwhile meanwhile) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             CircuitBreakerOptions config = CircuitBreakerOptions.builder()
-                    .openCircuitDuration(Duration.ofMillis(500))
-                    .sleepWindow(Duration.ofMillis(300))
+                    .waitDurationInOpenState(Duration.ofMillis(500))
                     .probeTimeout(Duration.ofSeconds(2))
-                    .permittedProbes((int) (1 + seed % 2))
+                    .permittedNumberOfCallsInHalfOpenState((int) (1 + seed % 2))
                     .build();
             BreakerWorld.run(seed, config, world -> new Run(world, config, meanwhile).play());
         }
@@ -99,8 +98,8 @@ final class LateAnswersTest {
             calm();
             assertThat(world.history.subList(before, world.history.size()))
                     .as("while the service is down and %s", meanwhile)
-                    .noneMatch(
-                            state -> state.circuitState() instanceof CircuitState.Closed closed && closed.epoch() > 0);
+                    .noneMatch(state -> state.circuitState().isClosed()
+                            && state.circuitState().epoch() > 0);
 
             healthy = true;
             callUntil(() -> all(CircuitBreaker.State.CLOSED), "all close");
@@ -109,7 +108,7 @@ final class LateAnswersTest {
             calm();
             assertThat(world.history.subList(closed, world.history.size()))
                     .as("once the service is healthy and %s", meanwhile)
-                    .allMatch(state -> state.circuitState() instanceof CircuitState.Closed);
+                    .allMatch(state -> state.circuitState().isClosed());
             callUntil(() -> all(CircuitBreaker.State.CLOSED), "all are closed in the end");
         }
 
@@ -136,7 +135,7 @@ final class LateAnswersTest {
 
         /** One call in four takes long, and many of those outlive the state. */
         private void begin(Instance instance, CircuitBreaker.Permission permission) {
-            boolean isProbe = instance.is(CircuitBreaker.State.HALF_OPEN);
+            boolean isProbe = !instance.is(CircuitBreaker.State.CLOSED);
             // The state of a shared probe is the shared one, whether or not its instance is cut off for a moment.
             boolean isShared = isProbe && instance.view().authority() == CircuitBreaker.Authority.CLUSTER;
             ToIntFunction<Instance> phaseNow = isShared ? this::sharedPhaseOf : this::phaseOf;
@@ -145,7 +144,7 @@ final class LateAnswersTest {
             world.fixture.time().after(time, () -> {
                 boolean late = phaseNow.applyAsInt(instance) != circuitState
                         || (isProbe && time.compareTo(config.probeTimeout()) > 0);
-                instance.end(permission, late != healthy);
+                instance.end(permission, late != healthy && (healthy || !isProbe));
             });
         }
 

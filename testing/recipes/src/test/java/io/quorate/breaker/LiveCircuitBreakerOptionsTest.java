@@ -44,42 +44,43 @@ final class LiveCircuitBreakerOptionsTest {
 
     @Test
     void publishedChangeReconfiguresABreakerThatRuns() {
-        publish(ConfigUpdate.create().set("failureRatio", "0.9").set("sleepWindow", "7s"));
+        publish(ConfigUpdate.create().set("failureRateThreshold", "90").set("probeTimeout", "7s"));
 
-        model.eventually(() -> breaker.options().failureRatio() == 0.9, "the breaker has the new ratio");
+        model.eventually(() -> breaker.options().failureRateThreshold() == 90, "the breaker has the new ratio");
         assertThat(breaker.options())
                 .isEqualTo(DEFAULTS.toBuilder()
-                        .failureRatio(0.9)
-                        .sleepWindow(Duration.ofSeconds(7))
+                        .failureRateThreshold(90)
+                        .probeTimeout(Duration.ofSeconds(7))
                         .build());
     }
 
     @Test
     void componentThatIsRemovedTakesItsDefaultAgain() {
-        publish(ConfigUpdate.create().set("failureRatio", "0.9").set("sleepWindow", "7s"));
-        model.eventually(() -> breaker.options().failureRatio() == 0.9, "the breaker has the new ratio");
+        publish(ConfigUpdate.create().set("failureRateThreshold", "90").set("probeTimeout", "7s"));
+        model.eventually(() -> breaker.options().failureRateThreshold() == 90, "the breaker has the new ratio");
 
-        publish(ConfigUpdate.create().remove("failureRatio"));
+        publish(ConfigUpdate.create().remove("failureRateThreshold"));
 
-        model.eventually(() -> breaker.options().failureRatio() == 0.5, "the ratio is the default again");
-        assertThat(breaker.options().sleepWindow()).isEqualTo(Duration.ofSeconds(7));
+        model.eventually(() -> breaker.options().failureRateThreshold() == 50, "the ratio is the default again");
+        assertThat(breaker.options().probeTimeout()).isEqualTo(Duration.ofSeconds(7));
     }
 
     @Test
     void invalidChangeIsRefusedAndTheBreakerKeepsItsOptions() {
-        publish(ConfigUpdate.create().set("failureRatio", "0.9"));
-        model.eventually(() -> breaker.options().failureRatio() == 0.9, "the breaker has the new ratio");
+        publish(ConfigUpdate.create().set("failureRateThreshold", "90"));
+        model.eventually(() -> breaker.options().failureRateThreshold() == 90, "the breaker has the new ratio");
 
         publish(ConfigUpdate.create()
-                .set("failureRatio", "9")
-                .set("sleepWindow", "1s")
+                .set("failureRateThreshold", "900")
+                .set("probeTimeout", "1s")
                 .force());
 
         model.eventually(() -> watcher.rejection().isPresent(), "the change is refused");
         assertThat(watcher.rejection().orElseThrow().reasons())
-                .anySatisfy(reason -> assertThat(reason).contains("failureRatio must be above 0 and at most 1"));
+                .anySatisfy(reason ->
+                        assertThat(reason).contains("failureRateThreshold must be a percentage between 1 and 100"));
         assertThat(breaker.options())
-                .isEqualTo(DEFAULTS.toBuilder().failureRatio(0.9).build());
+                .isEqualTo(DEFAULTS.toBuilder().failureRateThreshold(90).build());
     }
 
     private void publish(ConfigUpdate update) {

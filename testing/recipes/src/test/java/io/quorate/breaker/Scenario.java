@@ -21,7 +21,7 @@ enum Scenario {
     OPEN_REACHES_ALL_WITHIN_A_SECOND_AND_A_WATCH(Scenario::openReachesAll),
     ONE_BAD_INSTANCE_OF_TEN_OPENS_ALONE(Scenario::oneBadInstance),
     HALF_OPEN_ADMITS_NO_MORE_PROBES_THAN_PERMITTED(Scenario::halfOpen),
-    FAILING_PROBES_WAIT_LONGER_EACH_ROUND(Scenario::failingProbes),
+    BREAKER_CLOSES_AFTER_FAILED_ROUNDS(Scenario::failingProbes),
     PERMIT_OF_A_DEAD_INSTANCE_IS_FREE(Scenario::killedProber),
     UNUSED_PERMIT_IS_RELEASED(Scenario::unusedPermit),
     FORGOTTEN_PERMIT_IS_REMOVED(Scenario::forgottenPermit),
@@ -44,14 +44,16 @@ enum Scenario {
 
     private CircuitBreakerOptions config() {
         CircuitBreakerOptions.Builder config = CircuitBreakerOptions.builder()
-                .openCircuitDuration(Duration.ofSeconds(2))
-                .sleepWindow(Duration.ofSeconds(1))
+                .waitDurationInOpenState(Duration.ofSeconds(2))
                 .probeTimeout(Duration.ofSeconds(2));
+        if (this == STEADY_TRAFFIC_COSTS_ONE_WRITE_PER_INSTANCE_AND_SECOND) {
+            config.slidingWindowSize(10_000);
+        }
         if (this == PERMIT_OF_A_DEAD_INSTANCE_IS_FREE) {
-            config.permittedProbes(1).probeTimeout(Duration.ofHours(1));
+            config.permittedNumberOfCallsInHalfOpenState(1).probeTimeout(Duration.ofHours(1));
         }
         if (this == UNUSED_PERMIT_IS_RELEASED || this == FORGOTTEN_PERMIT_IS_REMOVED) {
-            config.permittedProbes(1).probeTimeout(Duration.ofSeconds(10));
+            config.permittedNumberOfCallsInHalfOpenState(1);
         }
         return config.build();
     }
@@ -97,21 +99,19 @@ enum Scenario {
 
     private static void openReachesAll(BreakerWorld world) {
         List<Instance> instances = world.join(20);
-        // A second, and the few milliseconds of a commit and a watch with their random delays.
-        Duration limit = Duration.ofMillis(1_000 + 200);
-        world.until(
-                () -> instances.stream().allMatch(instance -> instance.is(CircuitBreaker.State.OPEN)),
-                "all are open",
-                limit,
-                () -> {
-                    for (Instance instance : instances) {
-                        instance.call(false);
-                    }
-                });
+        // Twenty calls, a second for the calls of the others, and two commits with their random delays.
+        Duration limit = Duration.ofMillis(200 + 1_000 + 200);
+        world.until(() -> all(instances, CircuitBreaker.State.OPEN), "all are open", limit, () -> {
+            for (Instance instance : instances) {
+                instance.call(false);
+            }
+        });
         assertThat(instances).allSatisfy(instance -> {
             assertThat(instance.view().authority()).isEqualTo(CircuitBreaker.Authority.CLUSTER);
             assertThat(instance.view().epoch()).isEqualTo(1);
-            assertThat(instance.commits).hasSizeLessThanOrEqualTo(2);
+            assertThat(instance.commits)
+                    .as("two windows, the state and a permit")
+                    .hasSizeLessThanOrEqualTo(4);
         });
     }
 
@@ -207,11 +207,13 @@ enum Scenario {
 
     private static void forgottenPermit(BreakerWorld world) {
         Instance instance = world.join("a");
-        open(world, List.of(instance));
+        SharedState open = SharedState.INITIAL.to(CircuitBreaker.State.OPEN);
+        Key permit = Key.of("/breakers/payments/permits/0");
+        world.fixture.await(world.observer.commit(Commit.builder()
+                .create(Key.of("/breakers/payments/state"), open.encode())
+                .createOwned(permit, null)
+                .build()));
         world.until(() -> instance.is(CircuitBreaker.State.HALF_OPEN), "it is half-open", LIMIT, () -> {});
-        Key permit = Key.of("/breakers/payments/permits/2-0");
-        world.fixture.await(
-                world.observer.commit(Commit.builder().createOwned(permit, null).build()));
         world.until(
                 () -> instance.is(CircuitBreaker.State.CLOSED),
                 "it has probed after all",
@@ -341,6 +343,8 @@ enum Scenario {
     }
 
     private static boolean all(List<Instance> instances, CircuitBreaker.State state) {
-        return instances.stream().allMatch(instance -> instance.is(state));
+        return instances.stream()
+                .allMatch(instance ->
+                        instance.is(state) && instance.view().authority() == CircuitBreaker.Authority.CLUSTER);
     }
 }

@@ -24,9 +24,9 @@ final class ThrowingPredicateTest {
     private static final int SEEDS = 25;
 
     private enum UserCode {
-        FAILURE_EXCEPTION,
-        IGNORED_EXCEPTION,
-        FAILURE_RESULT,
+        RECORD_EXCEPTION,
+        IGNORE_EXCEPTION,
+        RECORD_RESULT,
         LISTENER
     }
 
@@ -60,19 +60,19 @@ final class ThrowingPredicateTest {
 
     private static CircuitBreakerOptions config(UserCode code, ThrowingOnce fault) {
         return CircuitBreakerOptions.builder()
-                .openCircuitDuration(Duration.ofSeconds(1))
+                .waitDurationInOpenState(Duration.ofSeconds(1))
                 .probeTimeout(Duration.ofHours(1))
-                .permittedProbes(1)
-                .failureException(failure -> {
-                    at(UserCode.FAILURE_EXCEPTION, code, fault);
+                .permittedNumberOfCallsInHalfOpenState(1)
+                .recordException(failure -> {
+                    at(UserCode.RECORD_EXCEPTION, code, fault);
                     return true;
                 })
-                .ignoredException(failure -> {
-                    at(UserCode.IGNORED_EXCEPTION, code, fault);
+                .ignoreException(failure -> {
+                    at(UserCode.IGNORE_EXCEPTION, code, fault);
                     return false;
                 })
-                .failureResult(result -> {
-                    at(UserCode.FAILURE_RESULT, code, fault);
+                .recordResult(result -> {
+                    at(UserCode.RECORD_RESULT, code, fault);
                     return "503".equals(result);
                 })
                 .build();

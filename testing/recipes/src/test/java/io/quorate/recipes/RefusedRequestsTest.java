@@ -186,6 +186,25 @@ final class RefusedRequestsTest extends RecipeContract {
     }
 
     @Test
+    void openBreakerClosesAlthoughTheBackendRefusesItsCommits() {
+        Limited limited = new Limited(Kind.OPERATIONS);
+        CircuitBreaker breaker = limited.client.circuitBreaker(NAME);
+        breaker.transitionTo(CircuitBreaker.State.OPEN);
+        eventually(() -> breaker.view().epoch() == 1, "the breaker is open for all");
+        Subscription reached = limited.reach(0);
+
+        for (int i = 0; i < 20; i++) {
+            breaker.tryAcquirePermission().ifPresent(CircuitBreaker.Permission::onSuccess);
+            passSeconds(1);
+        }
+
+        assertThat(breaker.state()).isEqualTo(CircuitBreaker.State.CLOSED);
+        assertThat(breaker.view().authority()).isEqualTo(CircuitBreaker.Authority.DETACHED);
+        reached.close();
+        eventually(() -> breaker.view().authority() == CircuitBreaker.Authority.CLUSTER, "it is shared again");
+    }
+
+    @Test
     void partyWithoutAWatchGivesUpInTime() {
         Limited limited = new Limited(Kind.WATCHES);
         limited.reach(0);

@@ -39,7 +39,7 @@ final class BreakerCommand implements Runnable {
 
     @Command(
             description =
-                    "Lists the breakers that were ever open or have calls. The exit status is 1 if one rejects calls.")
+                    "Lists the breakers that have calls or were open lately. The exit status is 1 if one rejects calls.")
     int list() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             List<Map<String, Object>> rows = new ArrayList<>();
@@ -81,7 +81,7 @@ final class BreakerCommand implements Runnable {
                     Queues.read(quorate.admin().watchCircuitBreakers()).get(name);
             if (breaker == null) {
                 throw new IllegalArgumentException(
-                        "'" + name + "' was never open and has no calls; see quorate breaker list");
+                        "'" + name + "' has no calls and was not open lately; see quorate breaker list");
             }
             Map<String, Object> item = new LinkedHashMap<>();
             item.put("state", state(breaker));

@@ -24,7 +24,7 @@ final class Actions {
     private static final Duration OVERRIDE = Duration.ofHours(1);
 
     private static final CircuitBreakerOptions PASSIVE = CircuitBreakerOptions.builder()
-            .openCircuitDuration(Duration.ofDays(1))
+            .waitDurationInOpenState(Duration.ofDays(1))
             .probeTimeout(Duration.ofDays(1))
             .build();
 

@@ -122,7 +122,7 @@ final class BusyShop implements AutoCloseable {
     }
 
     private static CircuitBreakerOptions payments() {
-        return CircuitBreakerOptions.builder().failureRatio(0.5).build();
+        return CircuitBreakerOptions.builder().failureRateThreshold(50).build();
     }
 
     private static void end(CircuitBreaker.Permission call, boolean fails) {

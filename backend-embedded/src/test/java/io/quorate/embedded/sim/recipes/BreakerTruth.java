@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The committed entries of one breaker.
  *
- * <p>N11: each state follows from the previous one. A permit belongs to the state in which it was created. A round
- * never has more permits and successful probes than the cluster allows.
+ * <p>N11: each state follows from the previous one. A permit is created only while the breaker is not closed, and each
+ * probe has one.
  */
 final class BreakerTruth {
 
@@ -30,11 +30,10 @@ final class BreakerTruth {
      * The content of the state entry.
      *
      * @param revision the revision that wrote it
-     * @param passed the slots with successful probes, one bit each
      */
-    private record State(long revision, CircuitBreaker.State name, long epoch, long passed) {
+    private record State(long revision, CircuitBreaker.State name, long epoch) {
 
-        static final State INITIAL = new State(0, CircuitBreaker.State.CLOSED, 0, 0);
+        static final State INITIAL = new State(0, CircuitBreaker.State.CLOSED, 0);
 
         static State of(@Nullable Entry entry) {
             if (entry == null) {
@@ -48,24 +47,13 @@ final class BreakerTruth {
             return new State(
                     entry.modRevision(),
                     CircuitBreaker.State.valueOf(fields.getOrDefault("state", "")),
-                    Long.parseLong(fields.getOrDefault("epoch", "")),
-                    Long.parseLong(fields.getOrDefault("passed", "0")));
+                    Long.parseLong(fields.getOrDefault("epoch", "")));
         }
 
-        boolean mayBecome(State next, int permittedProbes) {
-            if (next.epoch == epoch) {
-                return name == CircuitBreaker.State.HALF_OPEN
-                        && next.name == name
-                        && (next.passed & passed) == passed
-                        && Long.bitCount(next.passed) == Long.bitCount(passed) + 1;
-            }
+        boolean mayBecome(State next) {
             return next.epoch == epoch + 1
-                    && switch (name) {
-                        case CLOSED -> next.name == CircuitBreaker.State.OPEN;
-                        case OPEN -> next.name == CircuitBreaker.State.HALF_OPEN && next.passed == 0;
-                        case HALF_OPEN ->
-                            next.name == CircuitBreaker.State.OPEN || Long.bitCount(passed) == permittedProbes - 1;
-                    };
+                    && next.name != name
+                    && (name != CircuitBreaker.State.CLOSED || next.name == CircuitBreaker.State.OPEN);
         }
     }
 
@@ -86,7 +74,7 @@ final class BreakerTruth {
         for (Entry each : engine.versionsSince(stateKey, lookedAt)) {
             State next = State.of(each);
             if (next.revision() > last.revision()) {
-                if (!last.mayBecome(next, permittedProbes)) {
+                if (!last.mayBecome(next)) {
                     engine.violated("StatesFollow", last + " becomes " + next);
                 }
                 last = next;
@@ -99,17 +87,15 @@ final class BreakerTruth {
     }
 
     private void checkPermits(long now) {
-        int inThisRound = 0;
-        for (Entry permit : permitsAt(now)) {
+        List<Entry> permits = permitsAt(now);
+        for (Entry permit : permits) {
             State under = State.of(engine.committed(stateKey, permit.createRevision()));
-            if (under.name() != CircuitBreaker.State.HALF_OPEN || under.epoch() != epoch(permit)) {
-                engine.violated("PermitsOfTheRound", permit.key() + " is given under " + under);
+            if (under.name() == CircuitBreaker.State.CLOSED) {
+                engine.violated("PermitsOfTheOutage", permit.key() + " is given under " + under);
             }
-            inThisRound += epoch(permit) == last.epoch() ? 1 : 0;
         }
-        if (last.name() == CircuitBreaker.State.HALF_OPEN
-                && inThisRound + Long.bitCount(last.passed()) > permittedProbes) {
-            engine.violated("PermitsAreLimited", last + " has " + inThisRound + " permits");
+        if (permits.size() > permittedProbes) {
+            engine.violated("PermitsAreLimited", last + " has " + permits.size() + " permits");
         }
     }
 
@@ -119,12 +105,7 @@ final class BreakerTruth {
                 .toList();
     }
 
-    private static long epoch(Entry permit) {
-        String name = permit.key().name();
-        return Long.parseLong(name.substring(0, name.indexOf('-')));
-    }
-
-    /** Checks that a client has a permit for each of its probes. */
+    /** Checks that a client has a permit for its probes, and leaves one probe to each other holder. */
     void checkProbes(RecipeClient client, long epoch, int probes) {
         Session session = client.session();
         if (session == null
@@ -135,9 +116,9 @@ final class BreakerTruth {
             return;
         }
         long permits = permitsAt(engine.committedIndex()).stream()
-                .filter(permit -> epoch(permit) == epoch && session.id().equals(permit.owner()))
+                .filter(permit -> session.id().equals(permit.owner()))
                 .count();
-        if (probes > permits) {
+        if (permits != 1 || probes + permitsAt(engine.committedIndex()).size() - 1 > permittedProbes) {
             engine.violated(
                     "ProbesHavePermits", client.name() + " makes " + probes + " probes with " + permits + " permits");
         }

@@ -42,12 +42,11 @@ final class BreakerWorkload implements Workload {
         this.serviceIsReliable = engine.random().chance(0.4);
         this.config = CircuitBreakerOptions.builder()
                 .minimumVotingInstances(serviceIsReliable ? 2 : 0)
-                .failureRatio(serviceIsReliable ? 0.01 : 0.5)
-                .requestVolumeThreshold(10)
-                .openCircuitDuration(Duration.ofMillis(engine.random().between(30, 300)))
-                .sleepWindow(Duration.ofMillis(engine.random().between(30, 200)))
+                .failureRateThreshold(serviceIsReliable ? 1 : 50)
+                .minimumNumberOfCalls(10)
+                .waitDurationInOpenState(Duration.ofMillis(engine.random().between(30, 300)))
                 .probeTimeout(Duration.ofMillis(500))
-                .permittedProbes(probes)
+                .permittedNumberOfCallsInHalfOpenState(probes)
                 .build();
         this.truth = new BreakerTruth(engine, NAME, probes);
         changeLater();
@@ -57,8 +56,7 @@ final class BreakerWorkload implements Workload {
         return release % 2 == 0
                 ? config
                 : config.toBuilder()
-                        .requestVolumeThreshold(5)
-                        .sleepWindow(Duration.ofMillis(100))
+                        .minimumNumberOfCalls(5)
                         .probeTimeout(Duration.ofMillis(200))
                         .build();
     }
@@ -80,6 +78,7 @@ final class BreakerWorkload implements Workload {
         private final RecipeClient client;
         private final CircuitBreaker breaker;
         private long epoch;
+        private boolean isAhead;
 
         /** The last epoch that it saw. */
         private long lookedAt;
@@ -143,7 +142,10 @@ final class BreakerWorkload implements Workload {
 
         void look() {
             CircuitBreaker.View view = breaker.view();
-            if (view.authority() == CircuitBreaker.Authority.INSTANCE && view.epoch() != lookedAt) {
+            // An instance whose probes have succeeded closes before the others, and may then open again by itself.
+            boolean isAlone = view.authority() == CircuitBreaker.Authority.INSTANCE;
+            isAhead = isAlone && (isAhead || view.state() == CircuitBreaker.State.CLOSED);
+            if (isAlone && !isAhead && view.epoch() != lookedAt) {
                 engine.violated("SharedStateCounts", client.name() + " decides alone as a new epoch begins: " + view);
             }
             lookedAt = view.epoch();

@@ -3,6 +3,7 @@ package io.quorate.spring.breaker;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.breaker.CircuitBreakerOptions;
+import io.quorate.breaker.CircuitBreakerOptions.SlidingWindowType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -69,55 +70,58 @@ record BreakerProperties(
      * The options that are set.
      *
      * @param enabled Whether the breaker counts and rejects calls. By default it does.
-     * @param requestVolumeThreshold Calls of all instances in the rolling window before the ratios count. 20 by
-     *     default.
-     * @param failureRatio Share of failures at which the breaker opens, above 0 and at most 1. 0.5 by default.
-     * @param minimumResponseTime Time after which a call counts as slow. By default no call does.
-     * @param slowRatio Share of slow calls at which the breaker opens. 0.5 by default.
-     * @param openCircuitDuration Time until the first probes. 5 seconds by default.
-     * @param sleepWindow Pause after a round of probes that failed. 5 seconds by default.
-     * @param permittedProbes Probes of the whole cluster in one round, 1 to 60. 3 by default.
-     * @param probeTimeout Time after which a probe has failed. 10 seconds by default.
-     * @param rollingWindow Time for which a call counts, 2 seconds to 5 minutes. 10 seconds by default.
-     * @param minimumVotingInstances Instances that must exceed a ratio before the breaker opens for all. By default the
-     *     majority.
-     * @param failureExceptions Exceptions that count as failures, with their subclasses. By default all do.
-     * @param ignoredExceptions Exceptions that do not count at all, in addition to interrupts and cancellations.
+     * @param failureRateThreshold Percentage of failed calls at which the breaker opens. 50 by default.
+     * @param consecutiveFailureThreshold Failures in a row at which the breaker opens, or 0 for never. 10 by default.
+     * @param minimumNumberOfCalls Calls of all instances before the breaker may open. 20 by default.
+     * @param slidingWindowType Whether the size of the window is in calls or in seconds. In calls by default.
+     * @param slidingWindowSize Latest calls or seconds that each instance judges. 100 by default.
+     * @param slowCallDurationThreshold Time after which a call counts as slow. By default no call does.
+     * @param slowCallRateThreshold Percentage of slow calls at which the breaker opens. 50 by default.
+     * @param waitDurationInOpenState Time before each round of probes. 5 seconds by default.
+     * @param permittedNumberOfCallsInHalfOpenState Most probes of the whole cluster in one round. 10 by default.
+     * @param probeTimeout Time for which the breaker waits for a probe. 3 seconds by default.
+     * @param minimumVotingInstances Instances that must reach a threshold before the breaker opens for all. By default
+     *     the majority.
+     * @param recordExceptions Exceptions that count as failures, with their subclasses. By default all do.
+     * @param ignoreExceptions Exceptions that do not count at all.
      */
     record Options(
             @Nullable Boolean enabled,
-            @Nullable Integer requestVolumeThreshold,
-            @Nullable Double failureRatio,
-            @Nullable Duration minimumResponseTime,
-            @Nullable Double slowRatio,
-            @Nullable Duration openCircuitDuration,
-            @Nullable Duration sleepWindow,
-            @Nullable Integer permittedProbes,
+            @Nullable Double failureRateThreshold,
+            @Nullable Integer consecutiveFailureThreshold,
+            @Nullable Integer minimumNumberOfCalls,
+            @Nullable SlidingWindowType slidingWindowType,
+            @Nullable Integer slidingWindowSize,
+            @Nullable Duration slowCallDurationThreshold,
+            @Nullable Double slowCallRateThreshold,
+            @Nullable Duration waitDurationInOpenState,
+            @Nullable Integer permittedNumberOfCallsInHalfOpenState,
             @Nullable Duration probeTimeout,
-            @Nullable Duration rollingWindow,
             @Nullable Integer minimumVotingInstances,
-            @DefaultValue List<Class<?>> failureExceptions,
-            @DefaultValue List<Class<?>> ignoredExceptions) {
+            @DefaultValue List<Class<?>> recordExceptions,
+            @DefaultValue List<Class<?>> ignoreExceptions) {
 
         CircuitBreakerOptions.Builder applyTo(CircuitBreakerOptions.Builder builder) {
             Optional.ofNullable(enabled).ifPresent(builder::enabled);
-            Optional.ofNullable(requestVolumeThreshold).ifPresent(builder::requestVolumeThreshold);
-            Optional.ofNullable(failureRatio).ifPresent(builder::failureRatio);
-            Optional.ofNullable(minimumResponseTime).ifPresent(builder::minimumResponseTime);
-            Optional.ofNullable(slowRatio).ifPresent(builder::slowRatio);
-            Optional.ofNullable(openCircuitDuration).ifPresent(builder::openCircuitDuration);
-            Optional.ofNullable(sleepWindow).ifPresent(builder::sleepWindow);
-            Optional.ofNullable(permittedProbes).ifPresent(builder::permittedProbes);
+            Optional.ofNullable(failureRateThreshold).ifPresent(builder::failureRateThreshold);
+            Optional.ofNullable(consecutiveFailureThreshold).ifPresent(builder::consecutiveFailureThreshold);
+            Optional.ofNullable(minimumNumberOfCalls).ifPresent(builder::minimumNumberOfCalls);
+            Optional.ofNullable(slidingWindowType).ifPresent(builder::slidingWindowType);
+            Optional.ofNullable(slidingWindowSize).ifPresent(builder::slidingWindowSize);
+            Optional.ofNullable(slowCallDurationThreshold).ifPresent(builder::slowCallDurationThreshold);
+            Optional.ofNullable(slowCallRateThreshold).ifPresent(builder::slowCallRateThreshold);
+            Optional.ofNullable(waitDurationInOpenState).ifPresent(builder::waitDurationInOpenState);
+            Optional.ofNullable(permittedNumberOfCallsInHalfOpenState)
+                    .ifPresent(builder::permittedNumberOfCallsInHalfOpenState);
             Optional.ofNullable(probeTimeout).ifPresent(builder::probeTimeout);
-            Optional.ofNullable(rollingWindow).ifPresent(builder::rollingWindow);
             Optional.ofNullable(minimumVotingInstances).ifPresent(builder::minimumVotingInstances);
 
-            if (!failureExceptions.isEmpty()) {
-                builder.failureException(anyOf(failureExceptions));
+            if (!recordExceptions.isEmpty()) {
+                builder.recordException(anyOf(recordExceptions));
             }
-            if (!ignoredExceptions.isEmpty()) {
-                builder.ignoredException(
-                        anyOf(ignoredExceptions).or(builder.build().ignoredException()));
+            if (!ignoreExceptions.isEmpty()) {
+                builder.ignoreException(
+                        anyOf(ignoreExceptions).or(builder.build().ignoreException()));
             }
             return builder;
         }

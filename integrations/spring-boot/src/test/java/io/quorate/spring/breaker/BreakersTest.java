@@ -47,27 +47,28 @@ final class BreakersTest {
     @Test
     void everyOptionHasAProperty() {
         Map<String, String> values = new HashMap<>(Map.of(
-                "request-volume-threshold",
+                "minimum-number-of-calls",
                 "7",
-                "failure-ratio",
-                "0.1",
-                "minimum-response-time",
+                "failure-rate-threshold",
+                "10",
+                "slow-call-duration-threshold",
                 "1s",
-                "slow-ratio",
-                "0.2",
-                "open-circuit-duration",
+                "slow-call-rate-threshold",
+                "20",
+                "wait-duration-in-open-state",
                 "2s",
-                "sleep-window",
-                "3s",
-                "permitted-probes",
+                "consecutive-failure-threshold",
+                "3",
+                "permitted-number-of-calls-in-half-open-state",
                 "8",
                 "probe-timeout",
                 "4s",
-                "rolling-window",
-                "6s",
+                "sliding-window-size",
+                "6",
                 "minimum-voting-instances",
                 "9"));
         values.put("enabled", "false");
+        values.put("sliding-window-type", "TIME_BASED");
         with(values.entrySet().stream().map(value -> "instances.bank." + value).toArray(String[]::new))
                 .withInitializer(context ->
                         context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
@@ -82,17 +83,13 @@ final class BreakersTest {
     @Test
     void propertiesSayWhichExceptionsCount() {
         with(
-                        "defaults.failure-exceptions=java.io.IOException",
-                        "instances.bank.ignored-exceptions[0]=java.io.EOFException")
+                        "defaults.record-exceptions=java.io.IOException",
+                        "instances.bank.ignore-exceptions[0]=java.io.EOFException")
                 .run(context -> {
                     CircuitBreaker breaker =
                             context.getBean(CircuitBreakers.class).get("bank");
                     await().until(() -> breaker.view().authority() == CircuitBreaker.Authority.CLUSTER);
-                    Stream.of(
-                                    new ConnectException(),
-                                    new EOFException(),
-                                    new InterruptedException(),
-                                    new IllegalStateException())
+                    Stream.of(new ConnectException(), new EOFException(), new IllegalStateException())
                             .forEach(failure -> breaker.acquirePermission().onError(failure));
                     assertThat(breaker.view().window()).isEqualTo(new CircuitBreaker.CallCounts(2, 1, 0));
                 });
@@ -101,21 +98,21 @@ final class BreakersTest {
     @ParameterizedTest
     @ValueSource(strings = {"[Bank#pay(String)]", ".Bank#pay(String)", ".bankpaystring"})
     void propertiesReachIdsWithPunctuation(String key) {
-        with("instances" + key + ".permitted-probes=9")
+        with("instances" + key + ".permitted-number-of-calls-in-half-open-state=9")
                 .run(context -> assertThat(Stream.of("Bank#pay(String)", "BankpayString", "Bank#pay(int)")
-                                .map(id -> options(context, id).permittedProbes()))
-                        .containsExactly(9, 9, 3));
+                                .map(id -> options(context, id).permittedNumberOfCallsInHalfOpenState()))
+                        .containsExactly(9, 9, 10));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            defaults.failure-ratio=50                    | quorate.breakers.defaults: failureRatio
-            instances.bank.rolling-window=1h             | quorate.breakers.instances.bank: rollingWindow
+            defaults.failure-rate-threshold=0.5          | quorate.breakers.defaults: failureRateThreshold
+            instances.bank.sliding-window-size=0         | quorate.breakers.instances.bank: slidingWindowSize
             instances.bank.failure-rate=0.5              | failure-rate] were left unbound
-            bank.failure-ratio=0.5                       | bank.failure-ratio] were left unbound
-            defaults.sleep-window=soon                   | soon
-            defaults.ignored-exceptions=java.lang.String | is not an exception
-            defaults.failure-exceptions=no.Such          | no.Such
+            bank.failure-rate-threshold=50               | bank.failure-rate-threshold] were left unbound
+            defaults.probe-timeout=soon                  | soon
+            defaults.ignore-exceptions=java.lang.String  | is not an exception
+            defaults.record-exceptions=no.Such           | no.Such
             """)
     void wrongPropertyEndsTheStart(String property, String message) {
         with(property)
@@ -124,14 +121,14 @@ final class BreakersTest {
 
     @Test
     void breakerOfTheApplicationKeepsItsOtherOptions() {
-        with("defaults.permitted-probes=9").run(context -> {
+        with("defaults.permitted-number-of-calls-in-half-open-state=9").run(context -> {
             CircuitBreaker.of(
                     context.getBean(Quorate.class),
                     "own",
-                    CircuitBreakerOptions.builder().slowRatio(0.1).build());
+                    CircuitBreakerOptions.builder().slowCallRateThreshold(10).build());
             assertThat(options(context, "own"))
-                    .returns(0.1, CircuitBreakerOptions::slowRatio)
-                    .returns(9, CircuitBreakerOptions::permittedProbes);
+                    .returns(10.0, CircuitBreakerOptions::slowCallRateThreshold)
+                    .returns(9, CircuitBreakerOptions::permittedNumberOfCallsInHalfOpenState);
         });
     }
 
@@ -148,18 +145,22 @@ final class BreakersTest {
                 .run(context -> {
                     CircuitBreaker breaker =
                             context.getBean(CircuitBreakers.class).get("bank");
-                    changeBank(context, "permitted-probes", "9");
-                    assertThat(breaker.options().permittedProbes()).isEqualTo(9);
+                    changeBank(context, "permitted-number-of-calls-in-half-open-state", "9");
+                    assertThat(breaker.options().permittedNumberOfCallsInHalfOpenState())
+                            .isEqualTo(9);
 
-                    changeBank(context, "permitted-probes", "0");
+                    changeBank(context, "permitted-number-of-calls-in-half-open-state", "0");
                     changeBank(context, "typo", "1");
-                    changeBank(context, "permitted-probes", "8");
-                    assertThat(breaker.options().permittedProbes()).isEqualTo(9);
+                    changeBank(context, "permitted-number-of-calls-in-half-open-state", "8");
+                    assertThat(breaker.options().permittedNumberOfCallsInHalfOpenState())
+                            .isEqualTo(9);
 
                     context.getEnvironment().getPropertySources().remove("changes");
                     context.publishEvent(new EnvironmentChangeEvent(
-                            context.getSourceApplicationContext(), Set.of(BANK + "permitted-probes", BANK + "typo")));
-                    assertThat(breaker.options().permittedProbes()).isEqualTo(3);
+                            context.getSourceApplicationContext(),
+                            Set.of(BANK + "permitted-number-of-calls-in-half-open-state", BANK + "typo")));
+                    assertThat(breaker.options().permittedNumberOfCallsInHalfOpenState())
+                            .isEqualTo(3);
                 });
     }
 }

@@ -14,18 +14,20 @@ public final class ReconfiguredBreaker {
         CircuitBreakerOptions defaults = CircuitBreakerOptions.builder().build();
         try (Quorate quorate = Quorate.open(uri)) {
             CircuitBreaker breaker = CircuitBreaker.of(quorate, "orders", defaults);
-            System.out.println("The breaker opens at " + breaker.options().failureRatio());
+            System.out.println("The breaker opens at " + breaker.options().failureRateThreshold());
 
             ConfigWatcher<CircuitBreakerOptions> watcher =
                     ConfigWatcher.builder("breakers/orders", defaults.codec()).start(quorate);
             watcher.onChange(change -> breaker.reconfigure(change.after().value()));
 
             quorate.configPublisher("breakers/orders")
-                    .publish(ConfigUpdate.create().set("failureRatio", "0.8").by("ana"));
-            while (breaker.options().failureRatio() != 0.8) {
+                    .publish(ConfigUpdate.create()
+                            .set("failureRateThreshold", "80")
+                            .by("ana"));
+            while (breaker.options().failureRateThreshold() != 80) {
                 Thread.sleep(50);
             }
-            System.out.println("The breaker opens at " + breaker.options().failureRatio() + " from now on");
+            System.out.println("The breaker opens at " + breaker.options().failureRateThreshold() + " from now on");
         }
     }
 }

@@ -14,7 +14,7 @@ public final class SharedBreaker {
     public static void main(String[] args) throws Exception {
         String uri = args.length == 0 ? "embedded:" : args[0];
         CircuitBreakerOptions options = CircuitBreakerOptions.builder()
-                .requestVolumeThreshold(5)
+                .minimumNumberOfCalls(5)
                 .minimumVotingInstances(1)
                 .build();
         try (Backend backend = Backends.create(uri);

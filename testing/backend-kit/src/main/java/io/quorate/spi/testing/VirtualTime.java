@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -51,8 +51,8 @@ public final class VirtualTime {
     }
 
     private final Thread owner = Thread.currentThread();
-    private final PriorityQueue<Event> events =
-            new PriorityQueue<>(Comparator.comparingLong(Event::dueNanos).thenComparingLong(Event::sequence));
+    private final TreeSet<Event> events =
+            new TreeSet<>(Comparator.comparingLong(Event::dueNanos).thenComparingLong(Event::sequence));
     private final long seed;
     private final SplittableRandom random;
     private final long jitterNanos;
@@ -142,7 +142,7 @@ public final class VirtualTime {
     /** Runs everything that is due within the given time from now, and moves the clock there. */
     public void advance(Duration duration) {
         long end = nowNanos + duration.toNanos();
-        runWhile(() -> !events.isEmpty() && requireNonNull(events.peek()).dueNanos() <= end);
+        runWhile(() -> !events.isEmpty() && events.first().dueNanos() <= end);
         nowNanos = end;
     }
 
@@ -164,9 +164,8 @@ public final class VirtualTime {
      */
     public boolean runUntil(BooleanSupplier condition, Duration limit) {
         long end = nowNanos + limit.toNanos();
-        runWhile(() -> !condition.getAsBoolean()
-                && !events.isEmpty()
-                && requireNonNull(events.peek()).dueNanos() <= end);
+        runWhile(() ->
+                !condition.getAsBoolean() && !events.isEmpty() && events.first().dueNanos() <= end);
         return condition.getAsBoolean();
     }
 
@@ -280,7 +279,7 @@ public final class VirtualTime {
             throw new IllegalStateException("an event must not wait for another one: it would block the world");
         }
         while (goOn.getAsBoolean()) {
-            Event event = requireNonNull(events.poll());
+            Event event = requireNonNull(events.pollFirst());
             nowNanos = event.dueNanos();
             stepping = true;
             try {

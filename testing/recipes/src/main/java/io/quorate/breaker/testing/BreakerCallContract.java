@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -28,8 +29,7 @@ abstract class BreakerCallContract extends OneBreakerWorld {
     @Test
     void rejectedCallIsNotMadeAndGivesTheReason() {
         CircuitBreaker breaker = breaker(open("a"), LASTING);
-        fail(breaker, 20);
-        eventually(() -> isOpen(breaker), "the breaker is open");
+        trip(breaker);
         AtomicInteger made = new AtomicInteger();
 
         assertThatThrownBy(() -> breaker.execute(made::incrementAndGet))
@@ -37,7 +37,9 @@ abstract class BreakerCallContract extends OneBreakerWorld {
                     assertThat(rejection.state()).isEqualTo(CircuitBreaker.State.OPEN);
                     assertThat(rejection.authority()).isEqualTo(CircuitBreaker.Authority.CLUSTER);
                     assertThat(rejection.epoch()).isEqualTo(1);
-                    assertThat(rejection.retryAfter()).isPositive().isLessThanOrEqualTo(LASTING.openCircuitDuration());
+                    assertThat(rejection.retryAfter())
+                            .isPositive()
+                            .isLessThanOrEqualTo(LASTING.waitDurationInOpenState());
                 });
         assertThat(made).hasValue(0);
         assertThat(breaker.view().rejected()).isEqualTo(1);
@@ -69,11 +71,11 @@ abstract class BreakerCallContract extends OneBreakerWorld {
         CircuitBreaker breaker = breaker(client, LASTING);
         CircuitBreaker other = breaker(open("b"), LASTING);
         await(client.closeAsync());
+        fail(breaker, 20);
+        assertThat(isOpen(breaker)).isTrue();
+
         breaker.reconfigure(QUICK);
 
-        fail(breaker, 20);
-
-        eventually(() -> isOpen(breaker), "it opens");
         eventually(
                 () -> {
                     probe(breaker, new AtomicInteger());
@@ -100,8 +102,8 @@ abstract class BreakerCallContract extends OneBreakerWorld {
 
     @Test
     void everyWayToCallCountsTheSame() throws Exception {
-        CircuitBreaker breaker = breaker(
-                open("a"), QUICK.toBuilder().requestVolumeThreshold(1_000).build());
+        CircuitBreaker breaker =
+                breaker(open("a"), QUICK.toBuilder().minimumNumberOfCalls(1_000).build());
         IOException failure = new IOException("down");
         IllegalStateException unchecked = new IllegalStateException("down");
 
@@ -140,13 +142,29 @@ abstract class BreakerCallContract extends OneBreakerWorld {
     }
 
     @Test
+    void callCountsOnceAsFailedWhenItsCallerGivesUp() {
+        CircuitBreaker breaker = breaker(open("a"), LASTING);
+        CompletableFuture<String> hanging = new CompletableFuture<>();
+
+        call(breaker, new InterruptedException("as after cancel(true)"));
+        breaker.executeAsync(() -> hanging).cancel(true);
+        // This is what orTimeout and completeOnTimeout do.
+        breaker.executeAsync(() -> hanging).completeExceptionally(new TimeoutException());
+        breaker.executeAsync(() -> hanging).complete("a fallback");
+        hanging.complete("too late");
+
+        assertThat(breaker.view().window()).isEqualTo(new CircuitBreaker.CallCounts(4, 4, 0));
+    }
+
+    @Test
     void configurationSaysWhatCounts() {
         CircuitBreaker breaker = breaker(
                 open("a"),
                 QUICK.toBuilder()
-                        .requestVolumeThreshold(1_000)
-                        .failureException(failure -> failure instanceof IOException)
-                        .failureResult("503"::equals)
+                        .minimumNumberOfCalls(1_000)
+                        .recordException(failure -> failure instanceof IOException)
+                        .ignoreException(InterruptedException.class::isInstance)
+                        .recordResult("503"::equals)
                         .build());
         call(breaker, new IOException("counts as a failure"));
         call(breaker, new IllegalArgumentException("counts as a success"));
@@ -161,7 +179,7 @@ abstract class BreakerCallContract extends OneBreakerWorld {
     void configurationOfAnInstanceChangesWhileItRuns() {
         CircuitBreaker breaker = breaker(open("a"), LASTING);
         fail(breaker, 5);
-        breaker.reconfigure(LASTING.toBuilder().requestVolumeThreshold(5).build());
+        breaker.reconfigure(LASTING.toBuilder().minimumNumberOfCalls(5).build());
         eventually(() -> isOpen(breaker), "five are enough now");
 
         breaker.reconfigure(LASTING.toBuilder().enabled(false).build());
@@ -209,9 +227,9 @@ abstract class BreakerCallContract extends OneBreakerWorld {
 
     private static CircuitBreakerOptions failingWith(String status) {
         return QUICK.toBuilder()
-                .failureException(failure -> status.equals(failure.getMessage()))
-                .ignoredException(failure -> !status.equals(failure.getMessage()))
-                .failureResult(status::equals)
+                .recordException(failure -> status.equals(failure.getMessage()))
+                .ignoreException(failure -> !status.equals(failure.getMessage()))
+                .recordResult(status::equals)
                 .build();
     }
 
@@ -233,10 +251,14 @@ abstract class BreakerCallContract extends OneBreakerWorld {
         breaker.onChange(event -> {
             throw new IllegalStateException("a listener fails");
         });
-        breaker.onChange(events::add);
+        breaker.onChange(change -> {
+            if (change.authority() == CircuitBreaker.Authority.CLUSTER) {
+                events.add(change);
+            }
+        });
         Subscription subscription = breaker.onChange(closed::add);
         subscription.close();
-        fail(breaker, 20);
+        trip(breaker);
 
         eventually(
                 () -> {
@@ -312,7 +334,9 @@ abstract class BreakerCallContract extends OneBreakerWorld {
         Assumptions.assumeTrue(world != null, "time passes within a call");
         CircuitBreaker breaker = breaker(
                 open("a"),
-                LASTING.toBuilder().minimumResponseTime(Duration.ofMillis(100)).build());
+                LASTING.toBuilder()
+                        .slowCallDurationThreshold(Duration.ofMillis(100))
+                        .build());
         for (int i = 0; i < 20; i++) {
             breaker.decorateRunnable(() -> world.advance(Duration.ofMillis(101)))
                     .run();
@@ -326,7 +350,12 @@ abstract class BreakerCallContract extends OneBreakerWorld {
     void callsThatAreOldDoNotCount() {
         VirtualTime world = fixture().virtualTime().orElse(null);
         Assumptions.assumeTrue(world != null, "ten seconds pass");
-        CircuitBreaker breaker = breaker(open("a"), LASTING);
+        CircuitBreaker breaker = breaker(
+                open("a"),
+                LASTING.toBuilder()
+                        .slidingWindowType(CircuitBreakerOptions.SlidingWindowType.TIME_BASED)
+                        .slidingWindowSize(10)
+                        .build());
         fail(breaker, 19);
         world.advance(Duration.ofSeconds(11));
         fail(breaker, 19);
@@ -336,6 +365,7 @@ abstract class BreakerCallContract extends OneBreakerWorld {
         assertThat(breaker.view().window().calls()).isEqualTo(19);
         world.advance(Duration.ofSeconds(11));
         assertThat(breaker.view().window()).isEqualTo(CircuitBreaker.CallCounts.NONE);
+        world.advance(Duration.ofSeconds(40));
         assertThat(windows(clients().get(0)))
                 .as("what says nothing is withdrawn")
                 .isZero();

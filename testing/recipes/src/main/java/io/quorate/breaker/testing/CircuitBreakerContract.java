@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -87,8 +88,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
     @Test
     void newInstanceFindsTheSharedState() {
         CircuitBreaker a = breaker(open("a"), LASTING);
-        fail(a, 20);
-        eventually(() -> isOpen(a), "the breaker is open");
+        trip(a);
 
         CircuitBreaker late = breaker(open("late"), LASTING);
 
@@ -118,7 +118,9 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
         eventually(() -> windows(clients().get(0)) == 2, "the good ones have a voice");
         fail(bad, 100);
 
-        eventually(() -> isOpen(bad), "the bad one is open");
+        assertThat(isOpen(bad)).isTrue();
+        eventually(() -> windows(clients().get(0)) == 3, "the bad one has voted");
+        pass(Duration.ofSeconds(3));
         assertThat(bad.view().authority()).isEqualTo(CircuitBreaker.Authority.INSTANCE);
         assertThat(good.view().state()).isEqualTo(CircuitBreaker.State.CLOSED);
         assertThat(alsoGood.view().state()).isEqualTo(CircuitBreaker.State.CLOSED);
@@ -137,12 +139,12 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
                 () -> {
                     probe(a, probes);
                     probe(b, probes);
-                    return isClosed(a) && isClosed(b);
+                    return closedForAll(a) && closedForAll(b);
                 },
                 "both are closed");
         assertThat(a.view().authority()).isEqualTo(CircuitBreaker.Authority.CLUSTER);
         assertThat(a.view().epoch()).isEqualTo(3).isEqualTo(b.view().epoch());
-        assertThat(probes).as("probes of the round").hasValue(QUICK.permittedProbes());
+        assertThat(probes).as("probes of the round").hasValueBetween(1, QUICK.permittedNumberOfCallsInHalfOpenState());
         assertThat(a.view().window()).as("a new beginning").isEqualTo(CircuitBreaker.CallCounts.NONE);
     }
 
@@ -170,10 +172,11 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
 
     @Test
     void noMoreProbesPassThanPermittedInTheWholeCluster() {
-        CircuitBreakerOptions one = QUICK.toBuilder().permittedProbes(1).build();
+        CircuitBreakerOptions one =
+                QUICK.toBuilder().permittedNumberOfCallsInHalfOpenState(1).build();
         CircuitBreaker a = breaker(open("a"), one);
         CircuitBreaker b = breaker(open("b"), one);
-        fail(a, 20);
+        trip(a);
         CircuitBreaker.Permission probe = probeOf(a);
 
         for (int i = 0; i < 20; i++) {
@@ -191,13 +194,13 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
     void permitOfADeadInstanceIsFree() {
         fixture().require(FaultKind.EXPIRE);
         CircuitBreakerOptions one = QUICK.toBuilder()
-                .permittedProbes(1)
+                .permittedNumberOfCallsInHalfOpenState(1)
                 .probeTimeout(Duration.ofHours(1))
                 .build();
         Quorate dying = open("dying");
         CircuitBreaker a = breaker(dying, one);
         CircuitBreaker b = breaker(open("b"), one);
-        fail(a, 20);
+        trip(a);
         probeOf(a);
 
         fixture().expire(session(dying));
@@ -215,12 +218,12 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
     @Test
     void probeThatDoesNotComeBackCountsAsFailed() {
         CircuitBreakerOptions one = QUICK.toBuilder()
-                .permittedProbes(1)
+                .permittedNumberOfCallsInHalfOpenState(1)
                 .probeTimeout(Duration.ofMillis(500))
                 .build();
         CircuitBreaker a = breaker(open("a"), one);
         CircuitBreaker b = breaker(open("b"), one);
-        fail(a, 20);
+        trip(a);
         CircuitBreaker.Permission lost = probeOf(a);
 
         eventually(
@@ -289,17 +292,20 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
     }
 
     /** With fewer probes permitted than have succeeded, no slot would be left for another. */
+    @Tag("virtual-time")
     @Test
     void halfOpenBreakerClosesIfNewOptionsNeedFewerProbes() {
-        CircuitBreakerOptions two = QUICK.toBuilder().permittedProbes(2).build();
-        CircuitBreaker a = breaker(open("a"), two);
-        fail(a, 20);
+        Assumptions.assumeTrue(fixture().virtualTime().isPresent(), "two probes begin within a second");
+        CircuitBreakerOptions many =
+                QUICK.toBuilder().permittedNumberOfCallsInHalfOpenState(20).build();
+        CircuitBreaker a = breaker(open("a"), many);
+        trip(a);
         probeOf(a).onSuccess();
         CircuitBreaker.Permission second = probeOf(a);
 
-        a.reconfigure(two.toBuilder().permittedProbes(1).build());
+        a.reconfigure(many.toBuilder().permittedNumberOfCallsInHalfOpenState(1).build());
 
-        eventually(() -> isClosed(a), "one success is enough now");
+        assertThat(isClosed(a)).as("one success is enough now").isTrue();
         second.onError(new IOException("late"));
         assertThat(isClosed(a)).isTrue();
     }
@@ -368,7 +374,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
         eventually(
                 () -> {
                     probe(b, new AtomicInteger());
-                    return isClosed(b);
+                    return closedForAll(b);
                 },
                 "and close");
         fixture().restore(session);
@@ -455,8 +461,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
     void stateThatAnOperatorDeletedIsClosed() {
         fixture().require(FaultKind.DELETE_RAW);
         CircuitBreaker a = breaker(open("a"), LASTING);
-        fail(a, 20);
-        eventually(() -> isOpen(a), "the breaker is open");
+        trip(a);
 
         fixture().deleteRaw(ROOT);
 
@@ -473,9 +478,33 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
         eventually(() -> seesSharedState(outer) && seesSharedState(inner), "both are attached");
         fail(inner, 20);
 
-        eventually(() -> isOpen(inner), "the inner one is open");
+        eventually(() -> inner.view().epoch() > 0, "the inner one is open");
         assertThat(isClosed(outer)).isTrue();
         assertThat(outer.view().epoch()).isZero();
+    }
+
+    @Test
+    void manualTransitionHoldsAtOnceAndThenForAll() {
+        CircuitBreaker a = breaker(open("a"), LASTING);
+        CircuitBreaker b = breaker(open("b"), LASTING);
+
+        a.transitionTo(CircuitBreaker.State.OPEN);
+        assertThat(a.tryAcquirePermission()).isEmpty();
+        eventually(() -> isOpen(b) && a.view().authority() == CircuitBreaker.Authority.CLUSTER, "both are open");
+
+        b.transitionTo(CircuitBreaker.State.HALF_OPEN);
+        b.acquirePermission().onSuccess();
+        eventually(() -> closedForAll(a) && closedForAll(b), "the probe closes both");
+    }
+
+    @Test
+    void firstCallOfANewBreakerObeysTheSharedState() {
+        trip(breaker(open("a"), LASTING));
+        Quorate late = open("late");
+        await(CircuitBreaker.connect(late));
+
+        assertThat(CircuitBreaker.of(late, NAME, LASTING).tryAcquirePermission())
+                .isEmpty();
     }
 
     private static boolean closedForAll(CircuitBreaker breaker) {
@@ -508,7 +537,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
         eventually(() -> seesSharedState(marker), "the marker is attached");
         BooleanSupplier passes = () -> {
             fail(marker, 30);
-            return isOpen(marker);
+            return marker.view().epoch() > 0;
         };
         eventually(passes, "a breaker that begins later has opened");
     }

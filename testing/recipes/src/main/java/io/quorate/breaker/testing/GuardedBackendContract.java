@@ -50,15 +50,15 @@ public abstract class GuardedBackendContract extends RecipeContract {
 
     private static final GuardedBackendOptions CONFIG = GuardedBackendOptions.builder()
             .name("store")
-            .openCircuitDuration(Duration.ofMillis(200))
-            .maximumOpenCircuitDuration(Duration.ofSeconds(1))
+            .waitDurationInOpenState(Duration.ofMillis(200))
+            .maxWaitDurationInOpenState(Duration.ofSeconds(1))
             .build();
 
     /** Judges only the members, not the operations. */
     private static final GuardedBackendOptions BY_MEMBERS = CONFIG.toBuilder()
-            .requestVolumeThreshold(ANY_NUMBER)
-            .failureRatio(1)
-            .minimumResponseTime(Duration.ofSeconds(5))
+            .minimumNumberOfCalls(ANY_NUMBER)
+            .failureRateThreshold(100)
+            .slowCallDurationThreshold(Duration.ofSeconds(5))
             .rollingWindow(Duration.ofSeconds(10))
             .minimumServingMembers(0)
             .maximumConnections(ANY_NUMBER)
@@ -116,9 +116,9 @@ public abstract class GuardedBackendContract extends RecipeContract {
     void unansweredOperationsOpenItAndItsOwnReadClosesIt() {
         guarded.require(FaultKind.HANG);
         GuardedBackend guard = guard(CONFIG.toBuilder()
-                .requestVolumeThreshold(5)
-                .failureRatio(0.5)
-                .minimumResponseTime(Duration.ofMillis(400))
+                .minimumNumberOfCalls(5)
+                .failureRateThreshold(50)
+                .slowCallDurationThreshold(Duration.ofMillis(400))
                 .rollingWindow(Duration.ofSeconds(10))
                 .minimumServingMembers(0)
                 .maximumConnections(ANY_NUMBER)

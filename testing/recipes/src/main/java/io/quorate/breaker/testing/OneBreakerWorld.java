@@ -25,13 +25,13 @@ abstract class OneBreakerWorld extends RecipeContract {
     /** Opens without waiting for the calls of other instances, and probes soon: tests may run in real time. */
     static final CircuitBreakerOptions QUICK = CircuitBreakerOptions.builder()
             .minimumVotingInstances(1)
-            .openCircuitDuration(Duration.ofMillis(300))
-            .sleepWindow(Duration.ofMillis(200))
+            .probeTimeout(Duration.ofMinutes(1))
+            .waitDurationInOpenState(Duration.ofMillis(300))
             .build();
 
     /** Stays open for longer than any test takes. */
     static final CircuitBreakerOptions LASTING =
-            QUICK.toBuilder().openCircuitDuration(Duration.ofHours(1)).build();
+            QUICK.toBuilder().waitDurationInOpenState(Duration.ofHours(1)).build();
 
     final CircuitBreaker breaker(Quorate client, CircuitBreakerOptions options) {
         CircuitBreaker breaker = CircuitBreaker.of(client, NAME, options);
@@ -49,6 +49,12 @@ abstract class OneBreakerWorld extends RecipeContract {
 
     static boolean isClosed(CircuitBreaker breaker) {
         return breaker.view().state() == CircuitBreaker.State.CLOSED;
+    }
+
+    /** Fails calls, and waits until the breaker has opened for all. It opens for its own instance first. */
+    final void trip(CircuitBreaker breaker) {
+        fail(breaker, 20);
+        eventually(() -> breaker.view().epoch() > 0, "the breaker opens for all");
     }
 
     static void fail(CircuitBreaker breaker, int times) {

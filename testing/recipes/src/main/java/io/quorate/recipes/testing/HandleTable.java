@@ -228,6 +228,8 @@ final class HandleTable {
                         .reads(
                                 "options",
                                 "reconfigure",
+                                "transitionTo",
+                                "state",
                                 "view",
                                 "execute",
                                 "executeAsync",
