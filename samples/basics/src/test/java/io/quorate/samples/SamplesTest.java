@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.samples.barrier.ImportInParts;
 import io.quorate.samples.barrier.LoadTest;
+import io.quorate.samples.breaker.FirstBreaker;
 import io.quorate.samples.breaker.GuardedStore;
 import io.quorate.samples.breaker.ReconfiguredBreaker;
 import io.quorate.samples.breaker.SharedBreaker;
@@ -76,7 +77,7 @@ final class SamplesTest {
         Stream<Arguments> onEachBackend = backends()
                 .flatMap(uri -> Stream.of(
                         example("backends.md", TwoClients::main, uri),
-                        example("circuit-breaker.md", SharedBreaker::main, uri),
+                        example("circuit-breaker.md", FirstBreaker::main, uri),
                         example("config.md", FirstConfig::main, uri),
                         example("discovery.md", FirstService::main, uri),
                         example("groups.md", FirstGroup::main, uri),
@@ -254,9 +255,16 @@ final class SamplesTest {
 
     @ParameterizedTest
     @MethodSource("backends")
+    void failuresOfOneInstanceSpareAnother(String uri) throws Exception {
+        assertThat(Output.of(() -> SharedBreaker.main(new String[] {uri})))
+                .containsExactly("ana: the call failed, the bank is down", "ben: no call, the breaker is OPEN");
+    }
+
+    @ParameterizedTest
+    @MethodSource("backends")
     void breakerTakesANewConfigurationWhileItRuns(String uri) throws Exception {
         assertThat(Output.of(() -> ReconfiguredBreaker.main(new String[] {uri})))
-                .containsExactly("The breaker opens at 0.5", "The breaker opens at 0.8 from now on");
+                .containsExactly("The breaker opens at 50.0 %", "The breaker opens at 80.0 % from now on");
     }
 
     @ParameterizedTest

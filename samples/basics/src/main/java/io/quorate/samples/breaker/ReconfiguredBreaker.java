@@ -14,7 +14,7 @@ public final class ReconfiguredBreaker {
         CircuitBreakerOptions defaults = CircuitBreakerOptions.builder().build();
         try (Quorate quorate = Quorate.open(uri)) {
             CircuitBreaker breaker = CircuitBreaker.of(quorate, "orders", defaults);
-            System.out.println("The breaker opens at " + breaker.options().failureRateThreshold());
+            System.out.println("The breaker opens at " + breaker.options().failureRateThreshold() + " %");
 
             ConfigWatcher<CircuitBreakerOptions> watcher =
                     ConfigWatcher.builder("breakers/orders", defaults.codec()).start(quorate);
@@ -27,7 +27,7 @@ public final class ReconfiguredBreaker {
             while (breaker.options().failureRateThreshold() != 80) {
                 Thread.sleep(50);
             }
-            System.out.println("The breaker opens at " + breaker.options().failureRateThreshold() + " from now on");
+            System.out.println("The breaker opens at " + breaker.options().failureRateThreshold() + " % from now on");
         }
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
 import java.io.IOException;
+import java.time.Duration;
 
 /** Opens a breaker with the failed calls of one instance, and so spares another instance. */
 public final class SharedBreaker {
@@ -15,7 +16,7 @@ public final class SharedBreaker {
         String uri = args.length == 0 ? "embedded:" : args[0];
         CircuitBreakerOptions options = CircuitBreakerOptions.builder()
                 .minimumNumberOfCalls(5)
-                .minimumVotingInstances(1)
+                .waitDurationInOpenState(Duration.ofSeconds(30))
                 .build();
         try (Backend backend = Backends.create(uri);
                 Quorate ana = Quorate.open(backend);
@@ -23,7 +24,7 @@ public final class SharedBreaker {
             CircuitBreaker ofAna = CircuitBreaker.of(ana, "payments", options);
             CircuitBreaker ofBen = CircuitBreaker.of(ben, "payments", options);
             System.out.println("ana: " + pay(ofAna));
-            while (ofBen.view().state() != CircuitBreaker.State.OPEN) {
+            while (ofBen.state() != CircuitBreaker.State.OPEN) {
                 pay(ofAna);
                 Thread.sleep(50);
             }
@@ -33,13 +34,15 @@ public final class SharedBreaker {
 
     private static String pay(CircuitBreaker breaker) throws Exception {
         try {
-            return breaker.execute(() -> {
-                throw new IOException("the bank is down");
-            });
+            return breaker.execute(() -> callTheBank());
         } catch (CircuitBreakerOpenException e) {
-            return "no call, the breaker was opened by the " + e.authority();
+            return "no call, the breaker is " + e.state();
         } catch (IOException e) {
             return "the call failed, " + e.getMessage();
         }
+    }
+
+    private static String callTheBank() throws IOException {
+        throw new IOException("the bank is down");
     }
 }
