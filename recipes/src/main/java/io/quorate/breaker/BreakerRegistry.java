@@ -182,7 +182,14 @@ final class BreakerRegistry implements BreakerWatch.Listener {
     @Override
     public void onCleanup(long now) {
 
-        kept.values().removeIf(usedNanos -> now - usedNanos >= KEPT_NANOS);
+        List<SharedCircuitBreaker> expired = kept.entrySet().stream()
+                .takeWhile(use -> now - use.getValue() >= KEPT_NANOS)
+                .map(Map.Entry::getKey)
+                .toList();
+        for (SharedCircuitBreaker breaker : expired) {
+            kept.remove(breaker);
+            breaker.circuit().closeIfIdle();
+        }
         byName.values().removeIf(reference -> reference.refersTo(null));
         byRoot.values().removeIf(reference -> reference.refersTo(null));
     }

@@ -443,6 +443,14 @@ final class Circuit {
         }
     }
 
+    /** Ends a local half-open state that no call tests. Metrics would otherwise show it after the breaker is gone. */
+    void closeIfIdle() {
+        if (tickNanos == NEVER && local.circuitState().isHalfOpen()) {
+            forgetCalls(watch.nanos());
+            step();
+        }
+    }
+
     /** Closes the breaker after successful probes: for this instance at once, and for all with the next commit. */
     private void onRecovered(long now) {
         forgetCalls(now);

@@ -144,6 +144,18 @@ public interface CircuitBreaker {
                 host, "all circuit breakers", ROOT.toString(), ROOT, Projection.byName(ROOT, BreakerProjection::new));
     }
 
+    /** Like {@link #override(ManualOverride)}, for tools. Starts no breaker, whose options would affect the others. */
+    @ForAuthors
+    static void overrideByName(RecipeHost host, String name, ManualOverride override) throws InterruptedException {
+        new Overrides(host.context(), name).set(override);
+    }
+
+    /** Like {@link #clearOverride()}, for tools. Starts no breaker. */
+    @ForAuthors
+    static void clearOverrideByName(RecipeHost host, String name) throws InterruptedException {
+        new Overrides(host.context(), name).clear();
+    }
+
     /** Returns the name that all instances share. */
     String name();
 

@@ -3,14 +3,11 @@ package io.quorate.breaker;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.BackendUnavailableException;
-import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.Update;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
@@ -19,7 +16,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -33,10 +29,7 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     private static final Logger log = EscapingLogger.of(SharedCircuitBreaker.class);
 
-    private static final String ADVICE = "check its state before you retry";
-
     private final String name;
-    private final Key stateKey;
     private final RecipeContext context;
     private final BreakerRegistry registry;
     private final BreakerWatch watch;
@@ -45,7 +38,6 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     SharedCircuitBreaker(String name, Key root, BreakerRegistry registry, CircuitBreakerOptions options) {
         this.name = name;
-        this.stateKey = BreakerEntries.stateKey(root);
         this.registry = registry;
         this.watch = registry.watch();
         this.context = watch.context();
@@ -382,46 +374,22 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     @Override
     public CompletableFuture<Void> overrideAsync(ManualOverride override) {
-        return context.onCallbackExecutor(update(overriding(override)).thenAccept(done -> {}));
+        return new Overrides(context, name).setAsync(override);
     }
 
     @Override
     public CompletableFuture<Void> clearOverrideAsync() {
-        return context.onCallbackExecutor(update(SharedState::withoutOverride).thenAccept(done -> {}));
+        return new Overrides(context, name).clearAsync();
     }
 
     @Override
     public void override(ManualOverride override) throws InterruptedException {
-        UnaryOperator<SharedState> change = overriding(override);
-        context.awaitChange("overriding " + this, ADVICE, () -> update(change));
+        new Overrides(context, name).set(override);
     }
 
     @Override
     public void clearOverride() throws InterruptedException {
-        context.awaitChange("ending the override of " + this, ADVICE, () -> update(SharedState::withoutOverride));
-    }
-
-    private static UnaryOperator<SharedState> overriding(ManualOverride override) {
-        requireNonNull(override, "override");
-        return seen -> seen.overriddenBy(override);
-    }
-
-    /** Changes the shared state. The future completes with the new one, on the event loop. */
-    private CompletableFuture<SharedState> update(UnaryOperator<SharedState> change) {
-        return Update.run(context, stateKey, entry -> {
-            SharedState seen = entry.map(this::decode).orElse(SharedState.INITIAL);
-            SharedState next = change.apply(seen);
-            return next.equals(seen) ? Update.keep(seen) : Update.put(next.encode(), next);
-        });
-    }
-
-    private SharedState decode(Entry entry) {
-        try {
-            return SharedState.decode(entry.value());
-        } catch (IllegalArgumentException e) {
-            throw new BackendUnavailableException(
-                    "this version does not understand the shared state of " + this + "; nothing was changed", e);
-        }
+        new Overrides(context, name).clear();
     }
 
     @Override

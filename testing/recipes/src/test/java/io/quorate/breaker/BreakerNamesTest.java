@@ -103,6 +103,33 @@ final class BreakerNamesTest extends RecipeContract {
     }
 
     @Test
+    void breakerThatOpenedAloneClosesBeforeItIsForgotten() {
+        CircuitBreaker breaker = CircuitBreaker.of(
+                open("a"),
+                "payments",
+                SENSITIVE.toBuilder().minimumVotingInstances(2).build());
+        call(breaker, false);
+        pass(Duration.ofMinutes(9));
+        assertThat(breaker.state()).isEqualTo(State.HALF_OPEN);
+
+        pass(Duration.ofMinutes(2));
+
+        assertThat(breaker.state()).isEqualTo(State.CLOSED);
+    }
+
+    @Test
+    void toolOverridesWithoutStartingABreaker() throws InterruptedException {
+        allowBlockingCalls();
+        Quorate client = open("a");
+        await(CircuitBreaker.connect(client));
+
+        CircuitBreaker.overrideByName(client, "payments", ManualOverride.forcedOpen("repair", Duration.ofHours(1)));
+
+        assertThat(CircuitBreaker.allOf(client)).isEmpty();
+        assertThat(CircuitBreaker.of(client, "payments", SENSITIVE).state()).isEqualTo(State.OPEN);
+    }
+
+    @Test
     void anyStringHasAValidName() {
         Quorate client = open("a");
         List<String> texts = List.of("", "a/b", "https://a", "https://b", "x".repeat(5_000), "a/".repeat(30) + "a");

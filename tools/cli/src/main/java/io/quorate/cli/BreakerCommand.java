@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import io.quorate.Quorate;
 import io.quorate.breaker.BreakerSnapshot;
+import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.CallCounts;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.breaker.CircuitBreaker.ManualOverride.Mode;
@@ -128,7 +129,7 @@ final class BreakerCommand implements Runnable {
         try (Quorate quorate = parent.open()) {
             boolean isKnown =
                     Queues.read(quorate.admin().watchCircuitBreakers()).containsKey(name);
-            quorate.circuitBreaker(name).override(new ManualOverride(mode, reason, time));
+            CircuitBreaker.overrideByName(quorate, name, new ManualOverride(mode, reason, time));
             parent.output().line("overridden for " + Times.text(time), "overridden");
             if (!isKnown) {
                 parent.messages()
@@ -142,7 +143,7 @@ final class BreakerCommand implements Runnable {
     @Command(description = "Ends an override. The breaker decides by itself again.")
     int clear(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            quorate.circuitBreaker(name).clearOverride();
+            CircuitBreaker.clearOverrideByName(quorate, name);
             parent.output().line("the override has ended", "cleared");
             return 0;
         }

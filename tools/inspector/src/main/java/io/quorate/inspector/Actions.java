@@ -6,7 +6,6 @@ import io.quorate.Quorate;
 import io.quorate.SessionId;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
-import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Contender;
@@ -22,11 +21,6 @@ final class Actions {
 
     /** How long an override holds. After that, the breaker decides again by itself. */
     private static final Duration OVERRIDE = Duration.ofHours(1);
-
-    private static final CircuitBreakerOptions PASSIVE = CircuitBreakerOptions.builder()
-            .waitDurationInOpenState(Duration.ofDays(1))
-            .probeTimeout(Duration.ofDays(1))
-            .build();
 
     @FunctionalInterface
     private interface JobChange {
@@ -131,24 +125,13 @@ final class Actions {
     }
 
     private String override(String name, ManualOverride override) throws InterruptedException {
-        breaker(name).override(override);
+        CircuitBreaker.overrideByName(quorate, name, override);
         return "overrode " + name + " for " + OVERRIDE.toMinutes() + " minutes: " + override.mode();
     }
 
     private String clear(String name) throws InterruptedException {
-        breaker(name).clearOverride();
+        CircuitBreaker.clearOverrideByName(quorate, name);
         return "ended the override of " + name;
-    }
-
-    /**
-     * Returns a breaker that takes no part in the decisions of the others, unless the application uses the same client.
-     */
-    private CircuitBreaker breaker(String name) {
-        try {
-            return CircuitBreaker.of(quorate, name, PASSIVE);
-        } catch (IllegalArgumentException e) {
-            return quorate.circuitBreaker(name);
-        }
     }
 
     private String onJob(String name, JobChange change, String done) throws InterruptedException {

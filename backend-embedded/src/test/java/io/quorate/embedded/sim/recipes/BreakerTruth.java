@@ -3,6 +3,7 @@ package io.quorate.embedded.sim.recipes;
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.SessionId;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.spi.Session;
@@ -21,6 +22,7 @@ final class BreakerTruth {
 
     private final SimulatedEngine engine;
     private final int permittedProbes;
+    private final Key root;
     private final Key stateKey;
     private final Key permitsKey;
     private State last = State.INITIAL;
@@ -58,7 +60,7 @@ final class BreakerTruth {
     }
 
     BreakerTruth(SimulatedEngine engine, String name, int permittedProbes) {
-        Key root = Key.of("/breakers").child(name);
+        this.root = Key.of("/breakers").child(name);
         this.engine = engine;
         this.permittedProbes = permittedProbes;
         this.stateKey = root.child("state");
@@ -97,6 +99,12 @@ final class BreakerTruth {
         if (permits.size() > permittedProbes) {
             engine.violated("PermitsAreLimited", last + " has " + permits.size() + " permits");
         }
+    }
+
+    /** Returns whether a window or a permit belongs to a session other than the given ones. */
+    boolean hasOtherOwners(List<SessionId> sessions) {
+        return engine.committedBelow(root, engine.committedIndex()).values().stream()
+                .anyMatch(entry -> entry.isSessionOwned() && !sessions.contains(entry.owner()));
     }
 
     private List<Entry> permitsAt(long index) {

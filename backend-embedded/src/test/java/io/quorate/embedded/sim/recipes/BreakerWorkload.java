@@ -1,14 +1,18 @@
 package io.quorate.embedded.sim.recipes;
 
+import io.quorate.SessionId;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.embedded.sim.SimulatedEngine;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +21,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>N11: no two instances see different states at one revision, and epochs never decrease while the instance is
  * connected. A local decision ends with the next shared state, and probes have permits. The {@linkplain BreakerTruth
- * committed entries} are consistent. When the service works again, all breakers close. An instance has one vote,
- * however often it restarts.
+ * committed entries} are consistent. Once the faults have ended and all instances are connected, each breaker closes
+ * within {@value #MAX_CALLS_UNTIL_CLOSED} calls. An instance has one vote, however often it restarts.
  */
 final class BreakerWorkload implements Workload {
 
     private static final String NAME = "payments";
+
+    /** Three seconds of calls: a failed round with its timeout and wait, a tick, and a successful round. */
+    private static final int MAX_CALLS_UNTIL_CLOSED = 200;
 
     private final SimulatedEngine engine;
     private final List<Instance> instances = new ArrayList<>();
@@ -79,6 +86,7 @@ final class BreakerWorkload implements Workload {
         private final CircuitBreaker breaker;
         private long epoch;
         private boolean isAhead;
+        private int callsUntilClosed;
 
         /** The last epoch that it saw. */
         private long lookedAt;
@@ -94,9 +102,19 @@ final class BreakerWorkload implements Workload {
             client.later(30, () -> {
                 if (!client.isClosing()) {
                     breaker.tryAcquirePermission().ifPresent(this::call);
+                    checkProgress();
                     callLater();
                 }
             });
+        }
+
+        private void checkProgress() {
+            boolean counts =
+                    engine.areFaultsOver() && breaker.state() != CircuitBreaker.State.CLOSED && areAllConnected();
+            callsUntilClosed = counts ? callsUntilClosed + 1 : 0;
+            if (callsUntilClosed > MAX_CALLS_UNTIL_CLOSED) {
+                engine.violated("ClosesInTime", client.name() + " does not close: " + breaker.view());
+            }
         }
 
         private void call(CircuitBreaker.Permission permission) {
@@ -168,6 +186,17 @@ final class BreakerWorkload implements Workload {
             }
             epoch = view.epoch();
         }
+    }
+
+    /** The permit of a killed instance blocks its slot until the session has expired. */
+    private boolean areAllConnected() {
+        List<SessionId> connected = instances.stream()
+                .map(instance -> instance.client.session())
+                .filter(Objects::nonNull)
+                .filter(session -> session.state() == SessionState.CONNECTED)
+                .map(Session::id)
+                .toList();
+        return connected.size() == instances.size() && !truth.hasOtherOwners(connected);
     }
 
     @Override

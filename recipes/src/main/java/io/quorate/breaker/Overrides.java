@@ -1,0 +1,70 @@
+package io.quorate.breaker;
+
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.breaker.CircuitBreaker.ManualOverride;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Update;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/** Sets and ends the override of one name. It needs no breaker, so a tool takes no part in any decision. */
+final class Overrides {
+
+    private static final String ADVICE = "check its state before you retry";
+
+    private final RecipeContext context;
+    private final Key stateKey;
+    private final String description;
+
+    Overrides(RecipeContext context, String name) {
+        this.context = context;
+        this.stateKey = BreakerEntries.stateKey(BreakerEntries.rootOf(requireNonNull(name, "name")));
+        this.description = printable("circuit breaker '" + name + "'");
+    }
+
+    CompletableFuture<Void> setAsync(ManualOverride override) {
+        return context.onCallbackExecutor(update(overriding(override)).thenAccept(done -> {}));
+    }
+
+    CompletableFuture<Void> clearAsync() {
+        return context.onCallbackExecutor(update(SharedState::withoutOverride).thenAccept(done -> {}));
+    }
+
+    void set(ManualOverride override) throws InterruptedException {
+        UnaryOperator<SharedState> change = overriding(override);
+        context.awaitChange("overriding " + description, ADVICE, () -> update(change));
+    }
+
+    void clear() throws InterruptedException {
+        context.awaitChange(
+                "ending the override of " + description, ADVICE, () -> update(SharedState::withoutOverride));
+    }
+
+    private static UnaryOperator<SharedState> overriding(ManualOverride override) {
+        requireNonNull(override, "override");
+        return seen -> seen.overriddenBy(override);
+    }
+
+    /** Changes the shared state. The future completes with the new one, on the event loop. */
+    private CompletableFuture<SharedState> update(UnaryOperator<SharedState> change) {
+        return Update.run(context, stateKey, entry -> {
+            SharedState seen = entry.map(this::decode).orElse(SharedState.INITIAL);
+            SharedState next = change.apply(seen);
+            return next.equals(seen) ? Update.keep(seen) : Update.put(next.encode(), next);
+        });
+    }
+
+    private SharedState decode(Entry entry) {
+        try {
+            return SharedState.decode(entry.value());
+        } catch (IllegalArgumentException e) {
+            throw new BackendUnavailableException(
+                    "this version does not understand the shared state of " + description + "; nothing was changed", e);
+        }
+    }
+}
