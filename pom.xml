@@ -45,6 +45,8 @@
     <module>integrations/spring-integration</module>
     <module>integrations/spring-boot</module>
     <module>integrations/spring-cloud</module>
+    <module>integrations/resilience4j</module>
+    <module>integrations/resilience4j-spring-boot</module>
     <module>testing/spring</module>
     <module>tools/cli</module>
     <module>tools/inspector</module>
@@ -115,6 +117,11 @@
     <spring-boot.oldest>3.5.16</spring-boot.oldest>
     <spring-cloud.oldest>4.3.3</spring-cloud.oldest>
     <micrometer.oldest>1.15.12</micrometer.oldest>
+    <!-- Spring Cloud CircuitBreaker for each version of Spring Boot, and the Resilience4j that it brings. -->
+    <spring-cloud-circuitbreaker.version>5.1.0</spring-cloud-circuitbreaker.version>
+    <spring-cloud-circuitbreaker.oldest>3.3.3</spring-cloud-circuitbreaker.oldest>
+    <resilience4j.version>2.4.0</resilience4j.version>
+    <resilience4j.oldest>2.2.0</resilience4j.oldest>
     <!-- The modules for Spring Boot are compiled against the oldest versions. -->
     <starter.spring-boot>${spring-boot.oldest}</starter.spring-boot>
     <starter.spring-cloud>${spring-cloud.oldest}</starter.spring-cloud>
@@ -192,6 +199,16 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-spring-cloud</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-resilience4j</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-resilience4j-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
 

@@ -12,7 +12,7 @@
   <artifactId>quorate-spring-cloud</artifactId>
 
   <name>Quorate for Spring Cloud</name>
-  <description>Spring Cloud's circuit breaker factory, discovery clients and service registry on Quorate.</description>
+  <description>Spring Cloud's discovery clients and service registry on Quorate.</description>
 
   <properties>
     <!-- Spring 6 has annotations whose own annotations are not on the class path. -->

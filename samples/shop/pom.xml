@@ -40,6 +40,11 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <dependency>
+        <groupId>org.springframework.cloud</groupId>
+        <artifactId>spring-cloud-commons</artifactId>
+        <version>${spring-cloud.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -51,6 +56,10 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-spring-cloud</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-resilience4j-spring-boot-starter</artifactId>
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
@@ -83,12 +92,16 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-commons</artifactId>
-      <version>${spring-cloud.version}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-context</artifactId>
       <version>${spring-cloud.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-circuitbreaker-resilience4j</artifactId>
+      <version>${spring-cloud-circuitbreaker.version}</version>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
@@ -194,6 +207,7 @@
         <test>SpringCloudTest</test>
         <spring-boot.version>${spring-boot.oldest}</spring-boot.version>
         <spring-cloud.version>${spring-cloud.oldest}</spring-cloud.version>
+        <spring-cloud-circuitbreaker.version>${spring-cloud-circuitbreaker.oldest}</spring-cloud-circuitbreaker.version>
         <micrometer.version>${micrometer.oldest}</micrometer.version>
       </properties>
     </profile>

@@ -103,9 +103,9 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-commons</artifactId>
-      <version>${starter.spring-cloud}</version>
+      <groupId>io.github.resilience4j</groupId>
+      <artifactId>resilience4j-circuitbreaker</artifactId>
+      <version>${resilience4j.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -150,7 +150,7 @@
       <dependencies>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-spring-cloud</artifactId>
+          <artifactId>quorate-resilience4j-spring-boot-starter</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

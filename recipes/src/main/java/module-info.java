@@ -22,8 +22,10 @@ module io.quorate.recipes {
             io.quorate.contracts,
             io.quorate.testing,
             io.quorate.inspector,
+            io.quorate.resilience4j,
             io.quorate.spring,
             io.quorate.spring.cloud,
+            io.quorate.spring.resilience4j,
             io.quorate.spring.testing;
     exports io.quorate.backup;
     exports io.quorate.barrier;

@@ -1,8 +1,6 @@
 package io.quorate.spring;
 
-import io.quorate.internal.EscapingLogger;
 import java.util.Map;
-import org.slf4j.Logger;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -12,12 +10,9 @@ import org.springframework.util.ClassUtils;
 /** Reports properties that have no effect, because the application lacks {@code quorate-spring-cloud}. */
 final class MissingSpringCloud implements SmartInitializingSingleton {
 
-    private static final Logger log = EscapingLogger.of(MissingSpringCloud.class);
-
     private static final String MODULE = "io.quorate.spring.cloud.QuorateDiscoveryAutoConfiguration";
-    private static final String FACTORY = "org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory";
-    private static final String DISCOVERY_PREFIX = "quorate.discovery";
-    private static final String FACTORY_PREFIX = "spring.cloud.circuitbreaker.quorate";
+    private static final String CLIENT = "org.springframework.cloud.client.discovery.DiscoveryClient";
+    private static final String PREFIX = "quorate.discovery";
 
     private final ApplicationContext context;
     private final Binder properties;
@@ -30,32 +25,12 @@ final class MissingSpringCloud implements SmartInitializingSingleton {
     @Override
     public void afterSingletonsInstantiated() {
         ClassLoader loader = context.getClassLoader();
-        boolean hasSpringCloud = ClassUtils.isPresent(FACTORY, loader);
-        if (hasSpringCloud && ClassUtils.isPresent(MODULE, loader)) {
-            return;
-        }
-        if (isEnabled("spring.cloud.discovery")) {
-            refuse(DISCOVERY_PREFIX);
-        }
-        refuse(FACTORY_PREFIX);
-        // These properties also serve CircuitBreakers, so they are no error. But Feign silently does without a factory.
-        if (hasSpringCloud
-                && isSet("quorate.breakers")
-                && isEnabled(FACTORY_PREFIX)
-                && context.getBeanNamesForType(ClassUtils.resolveClassName(FACTORY, loader)).length == 0) {
-            log.warn(
-                    "quorate.breakers.* does not apply to Spring Cloud, which has no CircuitBreakerFactory:"
-                            + " add io.quorate:quorate-spring-cloud, or set {}.enabled=false",
-                    FACTORY_PREFIX);
-        }
-    }
-
-    private void refuse(String prefix) {
-        if (isSet(prefix) && isEnabled(prefix)) {
+        boolean complete = ClassUtils.isPresent(CLIENT, loader) && ClassUtils.isPresent(MODULE, loader);
+        if (!complete && isEnabled("spring.cloud.discovery") && isSet(PREFIX) && isEnabled(PREFIX)) {
             throw new StartException(
-                    "A property below " + prefix + " is set, but the class path has no Quorate for Spring Cloud.",
+                    "A property below " + PREFIX + " is set, but the class path has no Quorate for Spring Cloud.",
                     "Add io.quorate:quorate-spring-cloud and org.springframework.cloud:spring-cloud-starter,"
-                            + " or set " + prefix + ".enabled=false.",
+                            + " or set " + PREFIX + ".enabled=false.",
                     null);
         }
     }

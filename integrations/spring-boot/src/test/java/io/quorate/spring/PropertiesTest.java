@@ -25,12 +25,12 @@ final class PropertiesTest {
     @Test
     void guideListsEveryPropertyWithItsDefault() throws IOException {
         Map<String, String> documented = new TreeMap<>();
-        ROW.matcher(Files.readString(GUIDE) + Files.readString(GUIDE.resolveSibling("spring-cloud.md")))
+        ROW.matcher(Files.readString(GUIDE))
                 .results()
                 .forEach(row -> documented.put(row.group(1), String.valueOf(row.group(2))));
-        // The tests of quorate-spring-cloud check its properties.
-        documented.keySet().removeIf(name -> name.matches("(quorate\\.discovery|spring\\.cloud)\\..*"));
         Map<String, String> described = described();
+        // The page about circuit breakers has their options.
+        described.keySet().removeIf(name -> name.startsWith("quorate.breakers."));
         // The page about operations has the other settings of a member.
         described.keySet().removeIf(name -> name.startsWith(MEMBER) && !documented.containsKey(name));
         assertThat(documented).isEqualTo(described);

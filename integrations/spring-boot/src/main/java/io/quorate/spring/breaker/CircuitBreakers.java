@@ -2,19 +2,18 @@ package io.quorate.spring.breaker;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.InvalidKeyException;
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.internal.EscapingLogger;
-import java.nio.charset.StandardCharsets;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -28,22 +27,36 @@ public final class CircuitBreakers {
 
     private static final Logger log = EscapingLogger.of(CircuitBreakers.class);
 
-    /** How many characters of an invalid name remain readable. */
-    private static final int READABLE_LENGTH = 100;
-
     private final Quorate quorate;
     private final Map<String, Known> byName = new ConcurrentHashMap<>();
+    private final ReferenceQueue<CircuitBreaker> collected = new ReferenceQueue<>();
 
     // This object's monitor guards the fields below, and all changes of options.
     private final Map<String, Consumer<CircuitBreakerOptions.Builder>> customizers = new HashMap<>();
-    private @Nullable Function<String, CircuitBreakerOptions> defaults;
     private BreakerProperties properties;
 
-    /** A breaker, the options that it had before any property applied, and the group whose settings it inherits. */
-    private record Known(
-            CircuitBreaker breaker,
-            CircuitBreakerOptions original,
-            @Nullable String group) {}
+    /** The original of each applied set of options. The client may restore that set when a freed name returns. */
+    private final Map<CircuitBreakerOptions, CircuitBreakerOptions> originals = new WeakHashMap<>();
+
+    @SuppressWarnings("UnusedVariable") // Keeps the breakers that properties name, and with them their options.
+    private List<CircuitBreaker> named = List.of();
+
+    /** A breaker that may be in use, and the options that it had before any property applied. */
+    private static final class Known extends WeakReference<CircuitBreaker> {
+
+        final String name;
+        final CircuitBreakerOptions original;
+
+        Known(
+                String name,
+                CircuitBreaker breaker,
+                CircuitBreakerOptions original,
+                ReferenceQueue<CircuitBreaker> collected) {
+            super(breaker, collected);
+            this.name = name;
+            this.original = original;
+        }
+    }
 
     CircuitBreakers(Quorate quorate, BreakerProperties properties) {
         this.quorate = quorate;
@@ -53,71 +66,51 @@ public final class CircuitBreakers {
     /**
      * Returns the breaker that all instances share under a name. Does not wait for the backend.
      *
-     * @param name any text. A breaker lives as long as the client, so do not derive names from requests
+     * @param name any string. An idle breaker is freed once no code refers to it, unless a property names it
      * @throws io.quorate.SessionClosedException if the breaker is new and the client is closed
      */
     public CircuitBreaker get(String name) {
-        return get(name, null);
+        CircuitBreaker breaker = find(requireNonNull(name, "name"));
+        return breaker == null ? add(name) : breaker;
     }
 
-    /**
-     * Returns a breaker as {@link #get(String)} does. It inherits the settings of a group, but has its own state. It
-     * stays in the first group that a caller names.
-     */
-    public CircuitBreaker get(String name, @Nullable String group) {
-        Known known = byName.get(requireNonNull(name, "name"));
-        return known != null && (group == null || known.group() != null) ? known.breaker() : add(name, group);
-    }
-
-    private synchronized CircuitBreaker add(String name, @Nullable String group) {
+    private @Nullable CircuitBreaker find(String name) {
         Known known = byName.get(name);
-        if (known == null) {
-            CircuitBreaker breaker = start(name);
-            known = new Known(breaker, breaker.options(), group);
-        } else if (known.group() == null) {
-            known = new Known(known.breaker(), known.original(), group);
-        }
-        configure(name, known);
-        byName.put(name, known);
-        return known.breaker();
+        return known == null ? null : known.get();
     }
 
-    private CircuitBreaker start(String name) {
-        try {
-            return quorate.circuitBreaker(name);
-        } catch (InvalidKeyException e) {
-            // Frameworks use URLs and long method signatures as names.
-            String readable =
-                    name.substring(0, Math.min(name.length(), READABLE_LENGTH)).replaceAll("\\W", "_");
-            return quorate.circuitBreaker(
-                    readable + "-" + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
+    private synchronized CircuitBreaker add(String name) {
+        while (collected.poll() instanceof Known unused) {
+            byName.remove(unused.name, unused);
         }
+        CircuitBreaker breaker = find(name);
+        if (breaker == null) {
+            breaker = quorate.circuitBreaker(CircuitBreaker.nameFor(name));
+            CircuitBreakerOptions found = breaker.options();
+            Known known = new Known(name, breaker, originals.getOrDefault(found, found), collected);
+            configure(name, known);
+            byName.put(name, known);
+        }
+        return breaker;
     }
 
-    /** Applies the settings from the general to the specific. On each level, properties take precedence over code. */
+    /** Applies the settings from the general to the specific. */
     private void configure(String name, Known known) {
-        CircuitBreakerOptions.Builder options =
-                (defaults == null ? known.original() : defaults.apply(name)).toBuilder();
-        properties.defaults().applyTo(options);
-        Stream.concat(Stream.ofNullable(known.group()), Stream.of(name)).forEach(level -> {
-            customizers.getOrDefault(level, unchanged -> {}).accept(options);
-            properties.named(level).ifPresent(named -> named.applyTo(options));
-        });
-        known.breaker().reconfigure(options.build());
+        CircuitBreaker breaker = known.get();
+        if (breaker != null) {
+            CircuitBreakerOptions.Builder options = known.original.toBuilder();
+            properties.defaults().applyTo(options);
+            customizers.getOrDefault(name, unchanged -> {}).accept(options);
+            properties.named(name).ifPresent(own -> own.applyTo(options));
+            CircuitBreakerOptions applied = options.build();
+            breaker.reconfigure(applied);
+            originals.putIfAbsent(applied, known.original);
+        }
     }
 
     /**
-     * Sets the options, by the name of a breaker, to which all other settings apply. The function runs again whenever
-     * settings change.
-     */
-    public synchronized void customizeAll(Function<String, CircuitBreakerOptions> options) {
-        defaults = requireNonNull(options, "options");
-        byName.forEach(this::configure);
-    }
-
-    /**
-     * Changes options of a breaker or a group. Its own properties take precedence. The customizer runs again whenever
-     * settings change.
+     * Changes options of a breaker. Its own properties take precedence. The customizer runs again whenever settings
+     * change.
      */
     public synchronized void customize(String name, Consumer<CircuitBreakerOptions.Builder> customizer) {
         customizers.merge(requireNonNull(name, "name"), customizer, Consumer::andThen);
@@ -128,7 +121,7 @@ public final class CircuitBreakers {
      * Starts the breakers that properties name, so that {@link Quorate#circuitBreaker} returns them with their options.
      */
     synchronized void startNamed() {
-        properties.instances().keySet().forEach(this::get);
+        named = properties.instances().keySet().stream().map(this::get).toList();
     }
 
     /** Applies changed properties, unless one of them is invalid. The breakers keep their states. */

@@ -160,7 +160,7 @@ final class BreakersTest {
                             context.getSourceApplicationContext(),
                             Set.of(BANK + "permitted-number-of-calls-in-half-open-state", BANK + "typo")));
                     assertThat(breaker.options().permittedNumberOfCallsInHalfOpenState())
-                            .isEqualTo(3);
+                            .isEqualTo(10);
                 });
     }
 }

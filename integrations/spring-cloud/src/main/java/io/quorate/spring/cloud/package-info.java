@@ -1,4 +1,4 @@
-/** Spring Cloud's circuit breaker factory, discovery clients and service registry on Quorate. */
+/** Spring Cloud's discovery clients and service registry on Quorate. */
 @Incubating
 @NullMarked
 package io.quorate.spring.cloud;

@@ -10,12 +10,10 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     protected Set<String> allowedPackages() {
         return Set.of(
                 "io.quorate",
-                "io.quorate.breaker",
                 "io.quorate.discovery",
                 "io.quorate.internal",
                 "io.quorate.recipe",
                 "io.quorate.spring",
-                "io.quorate.spring.breaker",
                 "io.quorate.spring.cloud",
                 "org.jspecify.annotations",
                 "org.slf4j",

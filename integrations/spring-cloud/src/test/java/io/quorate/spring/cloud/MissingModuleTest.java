@@ -3,29 +3,20 @@ package io.quorate.spring.cloud;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.spring.QuorateAutoConfiguration;
-import io.quorate.spring.breaker.QuorateBreakerAutoConfiguration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** The starter reports properties that need this module, if the module or Spring Cloud is absent. */
-@ExtendWith(OutputCaptureExtension.class)
 final class MissingModuleTest {
 
-    private static final String BREAKER = "quorate.breakers.defaults.permitted-probes=9";
-    private static final String WARNING = "add io.quorate:quorate-spring-cloud";
-
     private final ApplicationContextRunner starter = new ApplicationContextRunner()
-            .withConfiguration(
-                    AutoConfigurations.of(QuorateAutoConfiguration.class, QuorateBreakerAutoConfiguration.class))
+            .withConfiguration(AutoConfigurations.of(QuorateAutoConfiguration.class))
             .withPropertyValues("quorate.uri=embedded:");
     private final ApplicationContextRunner withoutModule =
             starter.withClassLoader(new FilteredClassLoader("io.quorate.spring.cloud"));
@@ -37,9 +28,9 @@ final class MissingModuleTest {
                 context -> assertThat(context).getFailure().hasMessageContaining("no Quorate for Spring Cloud"));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"quorate.discovery.metadata.zone=b", "spring.cloud.circuitbreaker.quorate.enabled=true"})
-    void propertyOfTheModuleEndsTheStart(String property) {
+    @Test
+    void propertyOfTheModuleEndsTheStart() {
+        String property = "quorate.discovery.metadata.zone=b";
         assertRefused(withoutModule.withPropertyValues(property));
         assertRefused(withoutSpringCloud.withPropertyValues(property));
     }
@@ -58,22 +49,5 @@ final class MissingModuleTest {
         withoutModule
                 .withPropertyValues("quorate.discovery.host=shop-1", prefix + ".enabled=false")
                 .run(context -> assertThat(context).hasNotFailed());
-    }
-
-    @Test
-    void breakerPropertiesWithoutAFactoryWarn(CapturedOutput log) {
-        withoutModule.run(context -> assertThat(context).hasNotFailed());
-        withoutSpringCloud
-                .withPropertyValues(BREAKER)
-                .run(context -> assertThat(context).hasNotFailed());
-        withoutModule
-                .withPropertyValues(BREAKER, "spring.cloud.circuitbreaker.quorate.enabled=false")
-                .run(context -> assertThat(context).hasNotFailed());
-        assertThat(log).doesNotContain(WARNING);
-
-        withoutModule
-                .withPropertyValues(BREAKER)
-                .run(context -> assertThat(context).hasNotFailed());
-        assertThat(log).contains(WARNING);
     }
 }

@@ -51,11 +51,12 @@ final class WithoutSpringCloudTest {
             try {
                 new ApplicationContextRunner()
                         .withConfiguration(AutoConfigurations.of(starter))
-                        .withPropertyValues("quorate.uri=embedded:", "quorate.breakers.defaults.permitted-probes=9")
+                        .withPropertyValues(
+                                "quorate.uri=embedded:", "quorate.breakers.defaults.minimum-voting-instances=9")
                         .run(context -> assertThat(context.getBean(CircuitBreakers.class)
                                         .get("bank")
                                         .options()
-                                        .permittedProbes())
+                                        .minimumVotingInstances())
                                 .isEqualTo(9));
             } finally {
                 Thread.currentThread().setContextClassLoader(previous);

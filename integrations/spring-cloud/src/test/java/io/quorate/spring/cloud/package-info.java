@@ -1,4 +1,4 @@
-/** Tests of circuit breakers and service discovery in Spring Cloud. */
+/** Tests of service discovery in Spring Cloud. */
 @NullMarked
 package io.quorate.spring.cloud;
 

@@ -52,7 +52,7 @@ final class SpringCloudTest {
                 changePrices(one, other);
 
                 CircuitBreaker bankOfOther = other.getBean(Quorate.class).circuitBreaker("bank");
-                assertThat(bankOfOther.options().requestVolumeThreshold()).isEqualTo(5);
+                assertThat(bankOfOther.options().minimumNumberOfCalls()).isEqualTo(5);
                 await().atMost(LIMIT).untilAsserted(() -> {
                     assertThatThrownBy(() -> http.post()
                                     .uri(uri(one) + "/orders/42/payment")

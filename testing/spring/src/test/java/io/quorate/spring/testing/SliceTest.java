@@ -2,15 +2,17 @@ package io.quorate.spring.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
+import io.quorate.resilience4j.QuorateResilience4j;
 import io.quorate.spring.LockBusyException;
 import io.quorate.spring.Locked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
+import org.springframework.context.annotation.Bean;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.test.context.ContextConfiguration;
@@ -27,7 +29,7 @@ import org.springframework.web.bind.annotation.RestController;
 @org.springframework.boot.test.autoconfigure.web.servlet.WebMvcTest
 @org.springframework.boot.webmvc.test.autoconfigure.WebMvcTest
 @AutoConfigureQuorate
-@ContextConfiguration(classes = {SliceTest.Checkout.class, SliceTest.Stock.class})
+@ContextConfiguration(classes = {SliceTest.Checkout.class, SliceTest.Stock.class, SliceTest.Breakers.class})
 final class SliceTest {
 
     @RestController
@@ -59,9 +61,17 @@ final class SliceTest {
         return new Stock();
     }
 
+    static class Breakers {
+        @Bean
+        CircuitBreakerRegistry registry() {
+            return CircuitBreakerRegistry.ofDefaults();
+        }
+    }
+
     @Test
-    void sliceHasCircuitBreakers(@Autowired CircuitBreakerFactory<?, ?> breakers) {
-        assertThat(breakers.create("bank").run(() -> "paid")).isEqualTo("paid");
+    void sliceSharesCircuitBreakers(@Autowired CircuitBreakerRegistry registry) {
+        assertThat(QuorateResilience4j.isShared(registry.circuitBreaker("bank")))
+                .isTrue();
     }
 
     @RepeatedTest(2)

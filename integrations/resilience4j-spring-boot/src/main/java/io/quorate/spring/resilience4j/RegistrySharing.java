@@ -1,0 +1,70 @@
+package io.quorate.spring.resilience4j;
+
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import io.quorate.Quorate;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.resilience4j.QuorateResilience4j;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.cloud.circuitbreaker.resilience4j.ReactiveResilience4JCircuitBreakerFactory;
+import org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JCircuitBreakerFactory;
+import org.springframework.util.ClassUtils;
+
+/** Replaces each registry with a shared one before other beans receive it. */
+final class RegistrySharing implements BeanPostProcessor {
+
+    private static final Logger log = EscapingLogger.of(RegistrySharing.class);
+
+    private static final String FACTORY =
+            "org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JCircuitBreakerFactory";
+
+    private final ConfigurableListableBeanFactory beans;
+    private final boolean hasSpringCloud;
+
+    RegistrySharing(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+        this.hasSpringCloud = ClassUtils.isPresent(FACTORY, beans.getBeanClassLoader());
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof ScopedObject) {
+            // The target of this proxy passes here, too.
+            return bean;
+        }
+        if (bean instanceof CircuitBreakerRegistry registry) {
+            return share(registry);
+        }
+        if (bean instanceof CircuitBreaker breaker && !QuorateResilience4j.isShared(breaker)) {
+            log.warn("The circuit breaker bean '{}' is not shared: get it from the CircuitBreakerRegistry bean", name);
+        }
+        if (hasSpringCloud) {
+            Factories.replaceRegistry(bean, registry -> registry instanceof ScopedObject ? registry : share(registry));
+        }
+        return bean;
+    }
+
+    private CircuitBreakerRegistry share(CircuitBreakerRegistry registry) {
+        // Spring creates the client before the users of the registry, and so closes it after them.
+        Quorate client = beans.getBean(Quorate.class);
+        int voters = beans.getBean(SharingProperties.class).minimumVotingInstances();
+        return QuorateResilience4j.share(client, registry, (name, options) -> options.minimumVotingInstances(voters));
+    }
+
+    /** A class of its own, because Spring Cloud is optional. */
+    private static final class Factories {
+
+        /** A customizer can give a factory a registry that is not a bean. */
+        static void replaceRegistry(Object bean, UnaryOperator<CircuitBreakerRegistry> share) {
+            if (bean instanceof Resilience4JCircuitBreakerFactory factory) {
+                factory.configureCircuitBreakerRegistry(share.apply(factory.getCircuitBreakerRegistry()));
+            } else if (bean instanceof ReactiveResilience4JCircuitBreakerFactory factory) {
+                factory.configureCircuitBreakerRegistry(share.apply(factory.getCircuitBreakerRegistry()));
+            }
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.quorate.spring.breaker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.Quorate;
+import io.quorate.breaker.CircuitBreaker;
+import io.quorate.embedded.testing.VirtualEnsemble;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.springframework.mock.env.MockEnvironment;
+
+final class UnusedNamesTest {
+
+    private static final String URL = "https://bank/pay/";
+
+    @Test
+    void unusedBreakerIsFreedAndReturnsWithCurrentOptions() {
+        try (VirtualEnsemble ensemble = VirtualEnsemble.start(1)) {
+            Quorate quorate = ensemble.client("shop").quorate();
+            MockEnvironment environment = new MockEnvironment()
+                    .withProperty("quorate.breakers.defaults.minimum-voting-instances", "7")
+                    .withProperty("quorate.breakers.instances.bank.minimum-voting-instances", "9");
+            CircuitBreakers breakers = new CircuitBreakers(quorate, BreakerProperties.of(environment));
+            breakers.startNamed();
+            breakers.customize(URL, options -> options.minimumNumberOfCalls(8));
+            WeakReference<CircuitBreaker> unused = new WeakReference<>(breakers.get(URL));
+
+            await().pollInSameThread().atMost(Duration.ofSeconds(30)).until(() -> {
+                ensemble.clock().advance(Duration.ofMinutes(10));
+                System.gc();
+                return unused.get() == null;
+            });
+
+            assertThat(CircuitBreaker.allOf(quorate))
+                    .extracting(CircuitBreaker::name)
+                    .containsExactly("bank");
+            breakers.refresh(new MockEnvironment());
+            assertThat(breakers.get(URL).options().minimumNumberOfCalls()).isEqualTo(8);
+            assertThat(breakers.get(URL).options().minimumVotingInstances()).isZero();
+        }
+    }
+}
