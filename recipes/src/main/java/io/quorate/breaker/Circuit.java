@@ -189,7 +189,7 @@ final class Circuit {
                     gate.authority(),
                     gate.epoch(),
                     watch.revision(),
-                    Optional.ofNullable(shared.override()),
+                    Optional.ofNullable(overrideAt(watch.nanos())),
                     window.read(options).counts(),
                     rejected.sum(),
                     gate.isClosed() ? Optional.empty() : Optional.of(retryAfter(gate)));
@@ -261,7 +261,7 @@ final class Circuit {
             switchedNanos = watch.awakeNanos();
         }
         gate = after;
-        reports.onGate(before, after, shared.override());
+        reports.onGate(before, after, overrideAt(now));
     }
 
     /** Returns whether a time has come. If not, schedules a step for it. */
@@ -453,8 +453,10 @@ final class Circuit {
 
     /** Closes the breaker after successful probes: for this instance at once, and for all with the next commit. */
     private void onRecovered(long now) {
+        // The commit of an earlier proposal to open may still be on its way.
+        boolean hadProposal = proposal != null;
         forgetCalls(now);
-        proposal = isOpenForAll() ? State.CLOSED : null;
+        proposal = hadProposal || isOpenForAll() ? State.CLOSED : null;
     }
 
     /** Closes the local circuit and forgets all calls, including those that are still running. */
