@@ -87,7 +87,7 @@ public final class BreakerDecisions {
     }
 
     private static Case run(Outage outage, int instances, Traffic traffic, Resilience4j tuned) {
-        int runs = instances == 100 ? 1 : 3;
+        int runs = instances == 100 || (instances == 20 && traffic.pause().toMillis() == 10) ? 1 : 3;
         Case result = new Case(
                 outage,
                 instances,

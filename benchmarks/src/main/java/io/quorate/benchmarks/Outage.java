@@ -9,13 +9,15 @@ enum Outage {
     HANGS("hangs until a timeout of 10 s"),
     SLOW("takes 5 s"),
     MOSTLY_FAILS("fails 80 % of the calls"),
-    FLAPS("is down for 40 s of each 80 s"),
+    FLAPS("is down for 37 s of each 74 s"),
     ONE_INSTANCE("fails for one instance"),
     /** Below the threshold, so no breaker should open. */
     NOISE("fails 20 % of the calls");
 
     private static final Duration QUICK = Duration.ofMillis(5);
-    private static final long FLAP_NANOS = Duration.ofSeconds(40).toNanos();
+
+    /** No multiple of any wait, which would let a probe meet each recovery. */
+    private static final long FLAP_NANOS = Duration.ofSeconds(37).toNanos();
 
     /**
      * What happens to one call.

@@ -62,8 +62,8 @@ final class OutageRun {
         this.seeds = new SplittableRandom(seed);
         this.traffic = traffic;
         this.outage = outage;
-        // Successes fill each window first. The length varies, so that no rhythm of probes fits the recovery.
-        this.beginNanos = Math.max(10 * SECOND, 100 * traffic.pause().toNanos());
+        // The length varies, so that no rhythm of probes fits the recovery.
+        this.beginNanos = Math.max(10 * SECOND, 10 * traffic.pause().toNanos());
         this.endNanos = beginNanos + 600 * SECOND - seeds.nextLong(10 * SECOND);
     }
 
@@ -124,6 +124,10 @@ final class OutageRun {
         }
 
         void start() {
+            // Successes fill the window, as in an application that has run for a while.
+            for (int i = 0; i < 100; i++) {
+                breaker.call().orElseThrow().accept(Outage.Answer.HEALTHY);
+            }
             callAfter(random.nextDouble());
         }
 

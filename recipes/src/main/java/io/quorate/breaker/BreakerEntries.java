@@ -41,6 +41,7 @@ final class BreakerEntries {
     private @Nullable Entry state;
     private @Nullable SharedState sharedState = SharedState.INITIAL;
     private long revision;
+    private boolean isStateFromBeforeWatch;
 
     // The times on the ticker at which this client saw changes.
     private long changedNanos;
@@ -113,6 +114,9 @@ final class BreakerEntries {
         for (WatchBatch.Change change : batch.changes()) {
             if (change instanceof WatchBatch.Change.Put put) {
                 put(put.entry(), now);
+                if (put.key().equals(stateKey)) {
+                    isStateFromBeforeWatch = batch.initial();
+                }
             } else {
                 removed(change.key());
             }
@@ -184,6 +188,17 @@ final class BreakerEntries {
     /** Returns the revision that created the state; 0 if it does not exist. */
     long stateCreateRevision() {
         return state == null ? 0 : state.createRevision();
+    }
+
+    /** Returns whether the breaker is not closed, and the instances that saw the service fail have stopped calling. */
+    boolean isAbandoned() {
+        if (sharedState == null || sharedState.override() != null || !windows.isEmpty()) {
+            return false;
+        }
+        // An open state without permits may be very new, unless it is older than the watch.
+        boolean isOld = permits.isEmpty() && isStateFromBeforeWatch;
+        return sharedState.circuitState().isHalfOpen()
+                || (sharedState.circuitState().isOpen() && isOld);
     }
 
     long changedNanos() {

@@ -62,6 +62,7 @@ final class BreakerWatch {
     private final Set<StateSync> owners = new HashSet<>();
 
     private final EntryQuota quota = new EntryQuota();
+    private final CommitQueue commits = new CommitQueue();
     private final EntryCleanup cleanup = new EntryCleanup(this);
     private final CompletableFuture<Void> firstBatch = new CompletableFuture<>();
 
@@ -287,6 +288,10 @@ final class BreakerWatch {
 
     EntryQuota quota() {
         return quota;
+    }
+
+    CommitQueue commits() {
+        return commits;
     }
 
     CallbackLock lock() {

@@ -1,6 +1,7 @@
 package io.quorate.breaker;
 
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Estimates how often an instance calls, in whole seconds. Rejected calls count, too. Guarded by the breakers' lock.
@@ -25,6 +26,10 @@ final class CallPace {
     /** The pauses between the latest seconds with calls, the newest first; 0 if unknown. */
     private final int[] pauses = new int[8];
 
+    /** The longest pause of the last minutes, and when it ended. A burst of calls pushes it out of the array. */
+    private int longestPause;
+
+    private long longestPauseNanos;
     private long lastCallNanos;
     private long secondsWithCalls;
 
@@ -33,6 +38,11 @@ final class CallPace {
         if (secondsWithCalls++ > 0) {
             System.arraycopy(pauses, 0, pauses, 1, pauses.length - 1);
             pauses[0] = Math.max(1, secondsSinceCall(now));
+            if (2 * pauses[0] >= longestPause
+                    || now - longestPauseNanos > TimeUnit.SECONDS.toNanos(MAX_ACTIVE_SECONDS)) {
+                longestPause = longestOf(pauses.length);
+                longestPauseNanos = now;
+            }
         }
         lastCallNanos = now;
     }
@@ -47,7 +57,7 @@ final class CallPace {
      */
     int pause(long now) {
         int since = secondsSinceCall(now);
-        int overdue = Math.max(MIN_ACTIVE_SECONDS, OVERDUE_FACTOR * longestOf(pauses.length));
+        int overdue = Math.max(MIN_ACTIVE_SECONDS, OVERDUE_FACTOR * longestPause);
         if (secondsWithCalls == 0 || since >= Math.min(overdue, MAX_ACTIVE_SECONDS)) {
             return INACTIVE;
         }

@@ -65,6 +65,7 @@ final class Circuit {
     // The shared state, as last seen.
     private @Nullable Session session;
     private @Nullable StateSync sync;
+    private boolean hasAdopted;
     private boolean isShared;
     private SharedState shared = SharedState.INITIAL;
     private long stateCreateRevision;
@@ -73,6 +74,9 @@ final class Circuit {
 
     /** A state that this instance has entered and has yet to share. Until then, the local circuit decides. */
     private @Nullable State proposal;
+
+    /** Whether this instance has found an abandoned state at its start, and tests it without a permit. */
+    private boolean testsAbandonedState;
 
     /**
      * Creates a circuit, which its first step connects.
@@ -189,7 +193,7 @@ final class Circuit {
                     gate.authority(),
                     gate.epoch(),
                     watch.revision(),
-                    Optional.ofNullable(overrideAt(watch.nanos())),
+                    Optional.ofNullable(gate.override()),
                     window.read(options).counts(),
                     rejected.sum(),
                     gate.isClosed() ? Optional.empty() : Optional.of(retryAfter(gate)));
@@ -261,7 +265,7 @@ final class Circuit {
             switchedNanos = watch.awakeNanos();
         }
         gate = after;
-        reports.onGate(before, after, overrideAt(now));
+        reports.onGate(before, after);
     }
 
     /** Returns whether a time has come. If not, schedules a step for it. */
@@ -368,6 +372,11 @@ final class Circuit {
             boolean hasWaited =
                     after.epoch() == before.epoch() + 1 && local.circuitState().isOpen();
             stateSinceNanos = hasWaited ? local.sinceNanos() : entries.stateSeenNanos();
+            if (testsAbandonedState || (hasAdopted && !isShared)) {
+                // The other instances know better.
+                proposal = null;
+                testsAbandonedState = false;
+            }
         }
         if (proposal == null && (isAnotherEntry || after.period() != before.period())) {
             forgetCalls(now);
@@ -380,6 +389,14 @@ final class Circuit {
                 forgetCalls(now);
             }
         }
+        if (!hasAdopted && proposal == null && entries.isAbandoned()) {
+            // The state may be days old. A short-lived process would exit before its wait is over, and so would the
+            // next.
+            local.moveTo(State.HALF_OPEN, now);
+            proposal = State.HALF_OPEN;
+            testsAbandonedState = true;
+        }
+        hasAdopted = true;
         shared = seen;
         stateCreateRevision = entries.stateCreateRevision();
         overrideEndsNanos = entries.overrideEndsNanos();
@@ -412,7 +429,7 @@ final class Circuit {
 
     /** Returns the most probes that this instance would make in a round of its own. */
     int probes() {
-        return pace.isRare() ? 1 : options.permittedNumberOfCallsInHalfOpenState();
+        return pace.isRare() || testsAbandonedState ? 1 : options.permittedNumberOfCallsInHalfOpenState();
     }
 
     long secondsWithCalls() {
@@ -434,6 +451,8 @@ final class Circuit {
         RecentCalls calls = window.read(options);
         if (OpeningDecision.opensAlone(calls, options)) {
             openedBy = calls;
+            // A recovery that this instance could not share yet is out of date.
+            proposal = isShared ? proposal : null;
             local.moveTo(State.OPEN, now);
             // The others learn of it at once, even if these are the first calls of this instance.
             pause = pause == CallPace.INACTIVE && tickNanos != NEVER ? 1 : pause;
@@ -456,7 +475,7 @@ final class Circuit {
         // The commit of an earlier proposal to open may still be on its way.
         boolean hadProposal = proposal != null;
         forgetCalls(now);
-        proposal = hadProposal || isOpenForAll() ? State.CLOSED : null;
+        proposal = hadProposal || !shared.circuitState().isClosed() ? State.CLOSED : null;
     }
 
     /** Closes the local circuit and forgets all calls, including those that are still running. */
@@ -465,6 +484,7 @@ final class Circuit {
         local.moveTo(State.CLOSED, now);
         openedBy = RecentCalls.NONE;
         proposal = null;
+        testsAbandonedState = false;
     }
 
     private void replaceWindow() {

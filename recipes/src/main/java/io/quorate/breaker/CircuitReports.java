@@ -12,7 +12,6 @@ import io.quorate.recipe.RecipeContext;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -27,7 +26,6 @@ final class CircuitReports {
     private final RecipeContext context;
     private final CallbackLock lock;
     private final Listeners<Change> listeners;
-    private @Nullable ManualOverride override;
 
     CircuitReports(String name, RecipeContext context, CallbackLock lock) {
         this.name = name;
@@ -42,12 +40,12 @@ final class CircuitReports {
     }
 
     /** Reports a new gate, if users can tell it from the one before. */
-    void onGate(Gate before, Gate after, @Nullable ManualOverride seen) {
+    void onGate(Gate before, Gate after) {
+        ManualOverride seen = after.override();
         // The callback executor of a closed client takes no tasks.
-        if ((before.sameStateAs(after) && Objects.equals(seen, override)) || context.isClosed()) {
+        if ((before.sameStateAs(after) && Objects.equals(seen, before.override())) || context.isClosed()) {
             return;
         }
-        override = seen;
         String reason = "decided by " + after.authority() + (seen == null ? "" : ", overridden: " + seen.reason());
         if (before.state() != after.state()) {
             lock.report(() -> log.info(
@@ -64,7 +62,12 @@ final class CircuitReports {
 
     private Change change(Gate before, Gate after) {
         return new Change(
-                name, before.state(), after.state(), after.authority(), after.epoch(), Optional.ofNullable(override));
+                name,
+                before.state(),
+                after.state(),
+                after.authority(),
+                after.epoch(),
+                Optional.ofNullable(after.override()));
     }
 
     private String family() {

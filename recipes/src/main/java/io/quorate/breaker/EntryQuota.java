@@ -16,10 +16,10 @@ final class EntryQuota {
     private static final Logger log = EscapingLogger.of(EntryQuota.class);
 
     /** The largest number of windows of one client, and of breakers that are open for all. */
-    static final int LIMIT = 1_000;
+    static final int LIMIT = 200;
 
     /** From this number of windows on, a client publishes only the calls to services that fail for some instance. */
-    static final int HEALTHY_LIMIT = 200;
+    static final int HEALTHY_LIMIT = 100;
 
     private final Set<Key> windows = new HashSet<>();
     private final Set<Key> open = new HashSet<>();

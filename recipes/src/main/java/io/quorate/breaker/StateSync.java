@@ -11,6 +11,7 @@ import io.quorate.spi.Session;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -200,11 +201,10 @@ final class StateSync {
         isCommitting = true;
         long revision = entries.revision();
         Commit built = commit.build();
-        // The future may be complete at once, and the circuit is in the middle of a step.
-        watch.lock()
-                .afterRelease(() -> Failures.commit(session, built)
-                        .whenComplete((done, failure) ->
-                                watch.lock().run(() -> onCommitted(entries.root(), revision, failure))));
+        Consumer<@Nullable Throwable> onEnd =
+                failure -> watch.lock().run(() -> onCommitted(entries.root(), revision, failure));
+        // The commit may fail at once, and the circuit is in the middle of a step.
+        watch.lock().afterRelease(() -> watch.commits().add(session, built, onEnd));
     }
 
     private void onCommitted(Key root, long revisionBefore, @Nullable Throwable failure) {

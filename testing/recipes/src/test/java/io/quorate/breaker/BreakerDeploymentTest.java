@@ -157,9 +157,9 @@ final class BreakerDeploymentTest extends RecipeContract {
                 old,
                 DEFAULTS.toBuilder().waitDurationInOpenState(Duration.ofDays(1)).build());
         trip(lasting);
-        await(old.closeAsync());
 
         CircuitBreaker next = breaker(open("a"), DEFAULTS);
+        await(old.closeAsync());
 
         assertThat(next.view().state()).isEqualTo(State.OPEN);
         pass(6);
@@ -239,6 +239,42 @@ final class BreakerDeploymentTest extends RecipeContract {
         trip(a);
 
         eventually(() -> b.view().state() == State.OPEN, "the other instance opens");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 6})
+    void shortLivedProcessProbesAStateThatAnEarlierOneLeft(int secondsUntilExit) {
+        Quorate first = open("job");
+        trip(breaker(first, DEFAULTS));
+        pass(secondsUntilExit);
+        await(first.closeAsync());
+
+        for (boolean succeeds : List.of(false, false, true)) {
+            pass(3_600);
+            Quorate job = open("job");
+            await(CircuitBreaker.connect(job));
+            CircuitBreaker breaker = job.circuitBreaker("payments");
+            call(breaker, 5, succeeds);
+            assertThat(breaker.view().rejected()).isEqualTo(succeeds ? 0 : 4);
+            await(job.closeAsync());
+        }
+    }
+
+    @Test
+    void recoveryDuringAnOutageOfTheBackendStillHoldsAfterIt() {
+        CircuitBreaker breaker = breaker(open("a"), DEFAULTS);
+        trip(breaker);
+        model.stopService();
+        pass(60);
+        call(breaker, 20, true);
+        List<State> states = new ArrayList<>();
+        breaker.onChange(change -> states.add(change.to()));
+
+        model.startService();
+
+        pass(20);
+        assertThat(states).containsOnly(State.CLOSED);
+        assertThat(breaker.view().authority()).isEqualTo(Authority.CLUSTER);
     }
 
     private CircuitBreaker breaker(Quorate client, CircuitBreakerOptions options) {

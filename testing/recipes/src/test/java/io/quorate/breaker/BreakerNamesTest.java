@@ -50,6 +50,22 @@ final class BreakerNamesTest extends RecipeContract {
     }
 
     @Test
+    void lockOvertakesTheCommitsOfManyFailingNames() {
+        Quorate client = open("crawler");
+        await(CircuitBreaker.connect(client));
+        for (int host = 0; host < 500; host++) {
+            call(CircuitBreaker.of(client, "hosts/" + host, SENSITIVE), false);
+        }
+
+        await(client.lock("orders").acquireAsync()).close();
+
+        assertThat(keys()).filteredOn(key -> key.name().equals("windows")).hasSizeLessThan(50);
+        pass(Duration.ofSeconds(4));
+        assertThat(keys()).filteredOn(key -> key.name().equals("state")).hasSize(EntryQuota.LIMIT);
+        assertThat(CircuitBreaker.allOf(client)).allMatch(breaker -> breaker.state() == State.OPEN);
+    }
+
+    @Test
     void idleBreakerStillObeysAndReportsAnOverride() {
         Quorate client = open("a");
         List<State> states = new ArrayList<>();

@@ -156,6 +156,22 @@ final class BreakerTrafficTest {
     }
 
     @Test
+    void healthyInstanceKeepsItsVoteBetweenItsBursts() {
+        Caller healthy = new Caller(200, 1, false);
+        new Caller(200, 1, false);
+
+        for (int burst = 0; burst < 20; burst++) {
+            healthy.isCalling = true;
+            pass(Duration.ofSeconds(12));
+            succeeds = burst == 0 ? succeeds : caller -> caller == healthy;
+            healthy.isCalling = false;
+            pass(Duration.ofSeconds(30 - burst / 4));
+        }
+
+        assertThat(world.history).hasSize(1);
+    }
+
+    @Test
     void instancesThatStopCallingReturnTheirPermits() {
         start(3, 8_000);
         succeeds = caller -> false;

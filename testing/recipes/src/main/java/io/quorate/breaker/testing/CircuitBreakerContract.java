@@ -402,7 +402,8 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
                             && a.view().epoch() == b.view().epoch();
                 },
                 "both are closed by what they agree on");
-        assertThat(a.view().epoch()).isGreaterThanOrEqualTo(3);
+        // An instance that has probed while it was cut off closes the open state directly.
+        assertThat(a.view().epoch()).isGreaterThanOrEqualTo(2);
     }
 
     @Test
