@@ -550,10 +550,11 @@ begin
             return;
         end if;
     end if;
-    delete from quorate.changes where (revision, key) in (
-        select revision, key from quorate.changes
+    -- The table is usually almost empty, so a join would become a nested loop, which is quadratic after a burst.
+    delete from quorate.changes where ctid = any(array(
+        select ctid from quorate.changes
         where revision <= (select min(seen_revision) from quorate.sessions)
-        for update skip locked);
+        for update skip locked));
     perform quorate.end_silent_sessions(p_caller, p_head, p_stamps, p_ages_ms);
     perform quorate.remove_empty_queues(p_caller.timeout_ms / 20);
 end $$;
