@@ -57,6 +57,9 @@ final class Circuit {
     /** The calls that opened the local circuit. They remain the vote of this instance until it closes. */
     private RecentCalls openedBy = RecentCalls.NONE;
 
+    /** Whether those calls are from a time without the backend, and no probe has confirmed them since. */
+    private boolean isVoteStale;
+
     // The timer. An idle breaker has no ticks.
     private Timer timer;
     private volatile long tickNanos = NEVER;
@@ -74,6 +77,9 @@ final class Circuit {
 
     /** A state that this instance has entered and has yet to share. Until then, the local circuit decides. */
     private @Nullable State proposal;
+
+    /** The shared state before a manual transition, until that is shared. Even the same state needs a new epoch. */
+    private @Nullable CircuitState beforeTransition;
 
     /** Whether this instance has found an abandoned state at its start, and tests it without a permit. */
     private boolean testsAbandonedState;
@@ -225,6 +231,7 @@ final class Circuit {
             forgetCalls(now);
             local.moveTo(next, now);
             proposal = next;
+            beforeTransition = shared.circuitState();
             onUse.run();
             step();
             switchedNanos = Long.MIN_VALUE;
@@ -345,18 +352,22 @@ final class Circuit {
         CircuitState state = shared.circuitState();
         isShared = seen != null && sync != null && (state.isClosed() || !sync.isRefused(now));
         if (isShared) {
-            if (proposal == state.state()
-                    && !state.isHalfOpen()
-                    && !requireNonNull(sync).isCommitting()) {
-                proposal = null;
+            isVoteStale |= !wasShared && local.circuitState().isHalfOpen();
+            if (stateToShare() == null && !requireNonNull(sync).isCommitting()) {
+                beforeTransition = null;
+                // Probes without a permit continue until they have a result, or the others have closed.
+                if (proposal == State.HALF_OPEN && state.isClosed()) {
+                    forgetCalls(now);
+                } else if (proposal != State.HALF_OPEN) {
+                    proposal = null;
+                }
             }
             if (proposal == null && !state.isClosed()) {
                 local.moveTo(State.CLOSED, now);
             }
         } else if (wasShared) {
             if (proposal == null && !state.isClosed()) {
-                local.continueFrom(
-                        new CircuitState(State.OPEN, 0, state.round()), state.isOpen() ? stateSinceNanos : now);
+                local.continueFrom(new CircuitState(State.OPEN, 0, state.round()), stateSinceNanos);
             }
             proposal = null;
         }
@@ -418,7 +429,27 @@ final class Circuit {
         return proposal;
     }
 
+    /**
+     * Returns the state that the proposal requires. While this instance probes alone, the others must not be closed.
+     */
+    @Nullable
+    State stateToShare() {
+        CircuitState state = shared.circuitState();
+        if (proposal == State.HALF_OPEN) {
+            return beforeTransition != null && state.isClosed() ? State.OPEN : null;
+        }
+        return proposal == state.state() && !state.equals(beforeTransition) ? null : proposal;
+    }
+
+    private boolean isProposalShared() {
+        CircuitState state = shared.circuitState();
+        return proposal == state.state() && !state.isHalfOpen() && !state.equals(beforeTransition);
+    }
+
     RecentCalls recentCalls() {
+        if (isVoteStale) {
+            return RecentCalls.NONE;
+        }
         return local.circuitState().isClosed() ? window.read(options) : openedBy;
     }
 
@@ -442,6 +473,7 @@ final class Circuit {
         if (local.advance(probes(), now, options)) {
             onRecovered(now);
         }
+        isVoteStale &= local.circuitState().isHalfOpen();
         if (proposal == State.HALF_OPEN && local.circuitState().isOpen()) {
             proposal = State.OPEN;
         }
@@ -484,6 +516,7 @@ final class Circuit {
         local.moveTo(State.CLOSED, now);
         openedBy = RecentCalls.NONE;
         proposal = null;
+        beforeTransition = null;
         testsAbandonedState = false;
     }
 

@@ -181,7 +181,8 @@ public interface CircuitBreaker {
      * breaker then decides by itself again. An override still takes precedence. Does not wait, and works without the
      * backend.
      *
-     * @param state with {@link State#HALF_OPEN}, this instance probes without a permit and shares the result
+     * @param state with {@link State#HALF_OPEN}, this instance probes without a permit and shares the result. The
+     *     others are open meanwhile
      */
     void transitionTo(State state);
 

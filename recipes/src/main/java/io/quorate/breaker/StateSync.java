@@ -85,10 +85,7 @@ final class StateSync {
     // ---------------------------------------------------------------- the state
 
     private Optional<Commit.Builder> proposal(BreakerEntries entries, SharedState shared) {
-        return Optional.ofNullable(circuit.proposal())
-                .filter(state -> state != State.HALF_OPEN
-                        && state != shared.circuitState().state())
-                .flatMap(state -> write(entries, shared.to(state)));
+        return Optional.ofNullable(circuit.stateToShare()).flatMap(state -> write(entries, shared.to(state)));
     }
 
     private Optional<Commit.Builder> stateChange(BreakerEntries entries, SharedState shared, long now) {

@@ -112,6 +112,10 @@ final class OverrideWriter {
         if (isDetached()) {
             later(RETRY_DELAY, this::write);
         } else if (change.override().isEmpty()) {
+            if (change.unshared().getState() != State.CLOSED) {
+                // The other instances would otherwise return to the closed state below the override.
+                circuit.transitionTo(io.quorate.breaker.CircuitBreaker.State.OPEN);
+            }
             follow(change, circuit.clearOverrideAsync());
         } else {
             ManualOverride override = change.override().get();

@@ -220,6 +220,43 @@ final class SharedBreakerTest extends TwoInstances {
         assertSettles(State.CLOSED, one, other);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"OPEN", "HALF_OPEN"})
+    void leavingForcedOpenNeverClosesTheOtherInstance(State next) {
+        one.transitionToForcedOpenState();
+        assertSettles(State.FORCED_OPEN, one, other);
+        List<String> events = eventsOf(other);
+
+        move(one, next);
+
+        assertSettles(next, one);
+        assertThat(events).containsExactly("FORCED_OPEN_TO_OPEN");
+    }
+
+    @Test
+    void resetReachesAnInstanceThatHasOpenedAlone() {
+        one.executeRunnable(() -> {});
+        fail(other, WINDOW);
+        assertSettles(State.CLOSED, one);
+
+        one.reset();
+
+        assertSettles(State.CLOSED, one, other);
+    }
+
+    @Test
+    void secondOpeningStartsTheWaitAgain() {
+        CircuitBreaker brief = registry.circuitBreaker(
+                "brief", config().waitDurationInOpenState(Duration.ofSeconds(7)).build());
+        brief.transitionToOpenState();
+        assertSettles(State.OPEN, brief);
+
+        brief.transitionToOpenState();
+
+        assertSettles(State.OPEN, brief);
+        assertSettles(State.HALF_OPEN, brief);
+    }
+
     @Test
     void transitionWithoutTheBackendIsSharedLater() {
         client.cut();

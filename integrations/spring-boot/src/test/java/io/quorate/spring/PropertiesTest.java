@@ -29,7 +29,15 @@ final class PropertiesTest {
                 .results()
                 .forEach(row -> documented.put(row.group(1), String.valueOf(row.group(2))));
         Map<String, String> described = described();
-        // The page about circuit breakers has their options.
+        // The page about circuit breakers has their options, under their names in Java.
+        String options = Files.readString(GUIDE.resolveSibling("circuit-breaker.md"));
+        assertThat(described.keySet())
+                .filteredOn(name -> name.startsWith("quorate.breakers.defaults."))
+                .isNotEmpty()
+                .map(name -> name.substring(name.lastIndexOf('.') + 1)
+                        .replace("exceptions", "exception")
+                        .replace("-", ""))
+                .allSatisfy(name -> assertThat(options).containsIgnoringCase("`" + name + "`"));
         described.keySet().removeIf(name -> name.startsWith("quorate.breakers."));
         // The page about operations has the other settings of a member.
         described.keySet().removeIf(name -> name.startsWith(MEMBER) && !documented.containsKey(name));

@@ -277,6 +277,27 @@ final class BreakerDeploymentTest extends RecipeContract {
         assertThat(breaker.view().authority()).isEqualTo(Authority.CLUSTER);
     }
 
+    @Test
+    void oldFailuresOpenNothingWhenTheBackendReturns() {
+        Quorate client = open("a", SESSION_TIMEOUT);
+        CircuitBreaker breaker = breaker(client, DEFAULTS);
+        Session session = session(client);
+        model.cut(session);
+        pass(1);
+        call(breaker, 20, false);
+        pass(4);
+        call(breaker, 1, false);
+        pass(2);
+
+        model.restore(session);
+
+        pass(6);
+        assertThat(breaker.view().epoch()).isZero();
+        call(breaker, 1, false);
+        pass(3);
+        assertThat(breaker.view().epoch()).as("after a new failure").isOne();
+    }
+
     private CircuitBreaker breaker(Quorate client, CircuitBreakerOptions options) {
         CircuitBreaker breaker = CircuitBreaker.of(client, "payments", options);
         eventually(() -> breaker.view().authority() == Authority.CLUSTER, "the breaker sees the shared state");

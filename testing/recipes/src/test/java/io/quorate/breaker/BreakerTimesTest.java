@@ -126,7 +126,7 @@ final class BreakerTimesTest extends RecipeContract {
     }
 
     @Test
-    void instanceThatIsCutOffWhileHalfOpenWaitsAgain() {
+    void instanceThatIsCutOffWhileHalfOpenLeavesTheRoundToOthers() {
         Quorate client = open("a");
         CircuitBreaker breaker = breaker(client);
         trip(breaker);
@@ -136,7 +136,9 @@ final class BreakerTimesTest extends RecipeContract {
         model.cut(session);
 
         eventually(() -> breaker.view().authority() == Authority.DETACHED, "it decides alone");
-        assertThat(breaker.view().retryAfter()).contains(OPTIONS.waitDurationInOpenState());
+        assertThat(breaker.view().retryAfter().orElseThrow())
+                .as("the wait, from the start of the round")
+                .isBetween(Duration.ofMillis(3_800), Duration.ofSeconds(4));
         model.restore(session);
     }
 
