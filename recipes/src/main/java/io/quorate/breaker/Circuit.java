@@ -441,10 +441,6 @@ final class Circuit {
         return proposal == state.state() && !state.equals(beforeTransition) ? null : proposal;
     }
 
-    private boolean isProposalShared() {
-        CircuitState state = shared.circuitState();
-        return proposal == state.state() && !state.isHalfOpen() && !state.equals(beforeTransition);
-    }
 
     RecentCalls recentCalls() {
         if (isVoteStale) {
