@@ -351,8 +351,8 @@ public class ZooKeeperFixture extends RealTimeFixture {
     private static void deleteRecursive(ZooKeeper raw, String path) throws KeeperException, InterruptedException {
         try {
             ZKUtil.deleteRecursive(raw, path);
-        } catch (KeeperException.NoNodeException e) {
-            // The server has deleted an empty container first. The caller looks again.
+        } catch (KeeperException.NoNodeException | KeeperException.NotEmptyException e) {
+            // The server has deleted an empty container first, or a client has added a child. The caller looks again.
         }
     }
 

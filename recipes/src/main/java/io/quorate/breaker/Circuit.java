@@ -441,7 +441,6 @@ final class Circuit {
         return proposal == state.state() && !state.equals(beforeTransition) ? null : proposal;
     }
 
-
     RecentCalls recentCalls() {
         if (isVoteStale) {
             return RecentCalls.NONE;

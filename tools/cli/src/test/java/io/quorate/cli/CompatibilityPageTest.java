@@ -71,7 +71,7 @@ final class CompatibilityPageTest {
         String section = find("(?s)\n" + Pattern.quote(start) + "(.*?)\n" + Pattern.quote(end), page())
                 .findFirst()
                 .orElseThrow();
-        return find("`(io\\.quorate[a-z.]*)`", section).toList();
+        return find("`(io\\.quorate[a-z0-9.]*)`", section).toList();
     }
 
     /** Returns the published packages whose declaration follows a regular expression. */

@@ -1,5 +1,6 @@
 package io.quorate.job.testing;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +22,9 @@ import io.quorate.spi.testing.FaultKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -86,14 +89,17 @@ public abstract class ScheduledJobContract extends JobContract {
 
     @Test
     void instancesTakeTurns() {
+        Map<String, ScheduledJob> jobs = new HashMap<>();
         for (String name : List.of("a", "b", "c")) {
             ScheduledJob job = start(name, EACH_MINUTE, log.brief(name));
+            jobs.put(name, job);
             eventually(() -> job.isWaiting() || job.leadership().isPresent(), "it has queued up");
         }
 
         for (int minute = 1; minute <= 4; minute++) {
             advanceToRun(minute(minute));
-            // The instance of the run before has queued up again.
+            // Two instances also wait before the handover, so their number alone does not show it.
+            eventually(requireNonNull(jobs.get(log.last().instance))::isWaiting, "the instance has queued up again");
             eventually(
                     () -> instances.stream()
                                     .filter(each -> each.job().isWaiting())
