@@ -86,6 +86,7 @@ final class BreakerWorkload implements Workload {
         private final CircuitBreaker breaker;
         private long epoch;
         private boolean isAhead;
+        private boolean hasSeenAState;
         private int callsUntilClosed;
 
         /** The last epoch that it saw. */
@@ -163,7 +164,10 @@ final class BreakerWorkload implements Workload {
             // An instance whose probes have succeeded closes before the others, and may then open again by itself.
             boolean isAlone = view.authority() == CircuitBreaker.Authority.INSTANCE;
             isAhead = isAlone && (isAhead || view.state() == CircuitBreaker.State.CLOSED);
-            if (isAlone && !isAhead && view.epoch() != lookedAt) {
+            // A new instance probes by itself if the first state that it sees is abandoned.
+            boolean testsFirstState = !hasSeenAState && view.state() == CircuitBreaker.State.HALF_OPEN;
+            hasSeenAState |= view.authority() != CircuitBreaker.Authority.DETACHED;
+            if (isAlone && !isAhead && !testsFirstState && view.epoch() != lookedAt) {
                 engine.violated("SharedStateCounts", client.name() + " decides alone as a new epoch begins: " + view);
             }
             lookedAt = view.epoch();
