@@ -20,7 +20,7 @@ enum Outage {
     private static final long FLAP_NANOS = Duration.ofSeconds(37).toNanos();
 
     /**
-     * What happens to one call.
+     * The answer of the service to one call.
      *
      * @param isDead whether a perfect breaker would reject it
      */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Permits {
 
-    static final int MAX_SLOTS = 3;
+    private static final int MAX_SLOTS = 3;
     private static final int MAIN = 0;
 
     /** After this time in the half-open state, busy instances take spare permits: the holder may have crashed. */
@@ -226,8 +226,8 @@ final class Permits {
             progressRevision = revision;
             secondsWithCallsAtProgress = circuit.secondsWithCalls();
         }
-        long patience = 2 * circuit.options().probeTimeout().toSeconds() + 15;
+        long timeoutSeconds = 2 * circuit.options().probeTimeout().toSeconds() + 15;
         return requireNonNull(entries.sharedState()).circuitState().isHalfOpen()
-                && circuit.secondsWithCalls() - secondsWithCallsAtProgress > patience;
+                && circuit.secondsWithCalls() - secondsWithCallsAtProgress > timeoutSeconds;
     }
 }
