@@ -41,6 +41,7 @@ interface SimulatedBreaker {
         CircuitBreakerOptions options = CircuitBreakerOptions.builder()
                 .slowCallDurationThreshold(outage == Outage.SLOW ? SLOW : Duration.ZERO)
                 .build();
+        CircuitBreaker.connect(client);
         CircuitBreaker breaker = CircuitBreaker.of(client, "service", options);
         breaker.onChange(change -> onChange.accept(change.to() == CircuitBreaker.State.CLOSED));
         IOException failure = new IOException();

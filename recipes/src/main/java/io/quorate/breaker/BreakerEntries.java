@@ -7,7 +7,6 @@ import io.quorate.SessionId;
 import io.quorate.internal.Durations;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.WatchBatch;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -150,7 +149,6 @@ final class BreakerEntries {
         if (before == null || before.overrides() != after.overrides()) {
             overrideSeenNanos = now;
         }
-        overrideSeenNanos = Math.min(overrideSeenNanos, now - after.elapsed().toNanos());
     }
 
     private static @Nullable SharedState decoded(Entry entry) {
@@ -209,9 +207,11 @@ final class BreakerEntries {
         return stateSeenNanos;
     }
 
-    /** Returns for how long the override has held, as far as this client knows. */
-    Duration overrideAge(long now) {
-        return Duration.ofNanos(now - overrideSeenNanos);
+    /** Counts the time before the watch began, if its first batch has just brought an unknown override. */
+    void backdateOverride(long now, long wallMillis) {
+        if (sharedState != null && overrideSeenNanos == now) {
+            overrideSeenNanos -= sharedState.overrideAge(wallMillis).toNanos();
+        }
     }
 
     long overrideEndsNanos() {

@@ -4,10 +4,15 @@ import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
+import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
+import io.quorate.TimeoutExceededException;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,6 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The circuit breakers of one client. There is one for each name, because two would each see only a part of the calls.
@@ -28,12 +34,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class BreakerRegistry implements BreakerWatch.Listener {
 
+    private static final Logger log = EscapingLogger.of(BreakerRegistry.class);
+
     private static final CircuitBreakerOptions DEFAULTS =
             CircuitBreakerOptions.builder().build();
 
     private static final long KEPT_NANOS = Duration.ofMinutes(10).toNanos();
     private static final int MAX_KEPT = 10_000;
     private static final int MAX_REMEMBERED = 1_000;
+
+    /** A client that opens lazily must start soon even if the backend is down. */
+    private static final Duration WAIT_WITHOUT_CONNECTION = Duration.ofSeconds(1);
 
     /** The options with which a breaker began, and its latest ones. */
     private record Settings(CircuitBreakerOptions first, CircuitBreakerOptions latest) {}
@@ -42,6 +53,9 @@ final class BreakerRegistry implements BreakerWatch.Listener {
     private final BreakerWatch watch;
     private final CallSampler sampler = new CallSampler();
     private final Map<String, WeakReference<SharedCircuitBreaker>> byName = new ConcurrentHashMap<>();
+
+    /** Whether a caller has waited in vain for the first entries, or has taken a future for them. */
+    private volatile boolean hasWaited;
 
     // The breakers' lock guards the fields below.
     private final Map<Key, WeakReference<SharedCircuitBreaker>> byRoot = new LinkedHashMap<>();
@@ -66,6 +80,12 @@ final class BreakerRegistry implements BreakerWatch.Listener {
 
     /** Starts the watch, unless it runs. The future completes on the event loop when the first entries are there. */
     CompletableFuture<Void> connect() {
+        start();
+        hasWaited = true;
+        return watch.firstBatch();
+    }
+
+    private void start() {
         // A task that finishes while the client is closing can still get its breaker, but cannot start one.
         context.ensureNotClosing();
         watch.lock().run(() -> {
@@ -75,11 +95,30 @@ final class BreakerRegistry implements BreakerWatch.Listener {
                 watch.start();
             }
         });
-        return watch.firstBatch();
+    }
+
+    /** Lets even the first call of a process obey the shared state. */
+    private void awaitFirstEntries() {
+        if (hasWaited || watch.firstBatch().isDone() || !context.mayBlock()) {
+            return;
+        }
+        Session session = context.openSession();
+        boolean isConnected = session != null && session.state() == SessionState.CONNECTED;
+        Duration timeout = isConnected ? context.operationTimeout() : WAIT_WITHOUT_CONNECTION;
+        try {
+            context.await(
+                    timeout,
+                    watch.firstBatch()::copy,
+                    () -> new TimeoutExceededException("reading their states", timeout, "no answer"));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (QuorateException e) {
+            hasWaited = true;
+            log.warn("The circuit breakers decide alone until the backend answers: {}", e.getMessage());
+        }
     }
 
     private CompletableFuture<Void> onClientClosing() {
-        watch.lock().run(() -> all().forEach(breaker -> breaker.circuit().onClientClosing()));
         watch.firstBatch().completeExceptionally(new SessionClosedException("this client is closed; open another"));
         return CompletableFuture.completedFuture(null);
     }
@@ -101,6 +140,7 @@ final class BreakerRegistry implements BreakerWatch.Listener {
             throw new IllegalArgumentException(
                     printable(breaker + " exists in this client with other options; use reconfigure to change them"));
         }
+        awaitFirstEntries();
         return breaker;
     }
 
@@ -110,7 +150,7 @@ final class BreakerRegistry implements BreakerWatch.Listener {
         if (other != null) {
             return other;
         }
-        connect();
+        start();
         CircuitBreakerOptions given = Objects.requireNonNullElse(options, DEFAULTS);
         Settings settings = remembered.getOrDefault(name, new Settings(given, given));
         SharedCircuitBreaker breaker = new SharedCircuitBreaker(name, root, this, settings.first());
@@ -181,7 +221,6 @@ final class BreakerRegistry implements BreakerWatch.Listener {
 
     @Override
     public void onCleanup(long now) {
-
         List<SharedCircuitBreaker> expired = kept.entrySet().stream()
                 .takeWhile(use -> now - use.getValue() >= KEPT_NANOS)
                 .map(Map.Entry::getKey)

@@ -223,7 +223,11 @@ final class BreakerWatch {
     private void apply(Key root, WatchBatch batch) {
         BreakerEntries entries = byRoot.computeIfAbsent(root, BreakerEntries::new);
         boolean wasUnderstood = entries.sharedState() != null;
-        entries.apply(batch, nanos());
+        long now = nanos();
+        entries.apply(batch, now);
+        if (batch.initial()) {
+            entries.backdateOverride(now, wallMillis());
+        }
         SharedState shared = entries.sharedState();
         if (shared == null && wasUnderstood) {
             log.warn("The circuit breaker at {} decides alone: this version does not understand its state", root);
@@ -304,6 +308,10 @@ final class BreakerWatch {
 
     long nanos() {
         return ticker.nanos();
+    }
+
+    long wallMillis() {
+        return ticker.wallMillis();
     }
 
     /** Returns the time by which calls are timed. */

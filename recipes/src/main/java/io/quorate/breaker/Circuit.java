@@ -413,12 +413,6 @@ final class Circuit {
         overrideEndsNanos = entries.overrideEndsNanos();
     }
 
-    void onClientClosing() {
-        if (sync != null && isShared) {
-            sync.storeOverrideAge(watch.entriesOr(noEntries), shared, watch.nanos());
-        }
-    }
-
     /** Returns the time at which the shared open state is over for this instance. */
     long waitEndsNanos() {
         return stateSinceNanos + options.waitNanos(shared.circuitState().round());

@@ -58,8 +58,9 @@ import org.jspecify.annotations.Nullable;
  * methods for overrides throw {@link SessionClosedException}, or fail their future with it.
  *
  * <p>All code of a client that asks for one name gets the same object, which needs no closing. Each instance counts
- * durations from the moment at which it saw a state, so wall clocks are never compared. Instances may have different
- * options, for example during a deployment; each judges by its own. Safe for use by many threads.
+ * durations from the moment at which it saw a state. Only an {@linkplain ManualOverride override} uses wall clocks.
+ * Instances may have different options, for example during a deployment; each judges by its own. Safe for use by many
+ * threads.
  */
 public interface CircuitBreaker {
 
@@ -69,7 +70,11 @@ public interface CircuitBreaker {
 
     /**
      * Returns the client's circuit breaker of a name, whatever its options. If the client has none, starts one with the
-     * default options. Does not wait for the shared state.
+     * default options.
+     *
+     * <p>The first breaker of a client waits for the shared states, so that its first call obeys them. It waits at most
+     * for the operation timeout, or one second without a connection, and then decides alone. It does not wait in a
+     * callback, or after {@link #connect}.
      *
      * @throws InvalidKeyException if the name breaks the grammar of keys
      * @throws SessionClosedException if the client is closed
@@ -79,8 +84,8 @@ public interface CircuitBreaker {
     }
 
     /**
-     * Returns the client's circuit breaker of a name. If the client has none, starts one with the given options. Does
-     * not wait for the shared state.
+     * Returns the client's circuit breaker of a name. If the client has none, starts one with the given options. Waits
+     * like {@link #of(RecipeHost, String)}.
      *
      * @throws IllegalArgumentException if the breaker began with other options in this client. The predicates are not
      *     compared, because a lambda may be another object each time
@@ -102,7 +107,8 @@ public interface CircuitBreaker {
     }
 
     /**
-     * Reads the shared states before the client has its first breaker, which otherwise decides alone for a moment.
+     * Reads the shared states in the background, for code that must not block. After this call, {@link #of} never
+     * waits, and breakers decide alone until the future completes.
      *
      * @return completes on the callback executor when the client knows the states. It never completes while the backend
      *     is down, so wait with a timeout. It fails with {@link SessionClosedException} if the client is closed
@@ -395,9 +401,9 @@ public interface CircuitBreaker {
      * An operator's decision that replaces the breaker's own for all instances, until it is cleared or its time is
      * over.
      *
-     * <p>Each instance counts the time from the moment at which it saw the override, and the instances store their
-     * count every 10 seconds, and when they close, for those that start later. The first whose count is over ends the
-     * override for all. Time during which no instance runs does not count.
+     * <p>Each instance counts the time from the moment at which it saw the override. An instance that connects later
+     * compares its wall clock with that of the client that set the override, so a difference between these clocks
+     * shifts the end. The first instance whose time is over ends the override for all.
      *
      * @param mode the treatment of calls
      * @param reason the reason, for people: 1 to {@value #MAX_REASON} printable characters, not blank

@@ -45,9 +45,10 @@ final class Overrides {
                 "ending the override of " + description, ADVICE, () -> update(SharedState::withoutOverride));
     }
 
-    private static UnaryOperator<SharedState> overriding(ManualOverride override) {
+    private UnaryOperator<SharedState> overriding(ManualOverride override) {
         requireNonNull(override, "override");
-        return seen -> seen.overriddenBy(override);
+        return seen ->
+                seen.overriddenBy(override, BreakerRegistry.of(context).watch().wallMillis());
     }
 
     /** Changes the shared state. The future completes with the new one, on the event loop. */

@@ -2,6 +2,7 @@ package io.quorate.breaker;
 
 import io.quorate.Bytes;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
+import io.quorate.internal.Durations;
 import io.quorate.recipe.Fields;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -14,37 +15,34 @@ import org.jspecify.annotations.Nullable;
  *
  * @param overrides the number of overrides so far, which identifies the present one
  * @param override the override that holds, if there is one
- * @param elapsed the part of the override's time that instances have counted, so that their successors continue from it
+ * @param overriddenAtMillis the wall clock of the client that set the override; 0 without an override
  */
 record SharedState(
-        CircuitState circuitState, long overrides, @Nullable ManualOverride override, Duration elapsed) {
+        CircuitState circuitState, long overrides, @Nullable ManualOverride override, long overriddenAtMillis) {
 
     /** The state before an instance has written one. */
-    static final SharedState INITIAL = new SharedState(CircuitState.INITIAL, 0, null);
+    static final SharedState INITIAL = new SharedState(CircuitState.INITIAL, 0, null, 0);
 
     private static final String HEADING = "quorate breaker 1";
 
     /** Larger than any number that an instance writes, and safe from overflows. */
     private static final long MAX_NUMBER = 1L << 62;
 
-    SharedState(CircuitState circuitState, long overrides, @Nullable ManualOverride override) {
-        this(circuitState, overrides, override, Duration.ZERO);
-    }
-
     SharedState to(CircuitBreaker.State next) {
-        return new SharedState(circuitState.to(next), overrides, override, elapsed);
+        return new SharedState(circuitState.to(next), overrides, override, overriddenAtMillis);
     }
 
-    SharedState withElapsed(Duration counted) {
-        return new SharedState(circuitState, overrides, override, counted);
+    SharedState overriddenBy(ManualOverride next, long wallMillis) {
+        return new SharedState(circuitState, overrides + 1, next, wallMillis);
     }
 
-    SharedState overriddenBy(ManualOverride next) {
-        return new SharedState(circuitState, overrides + 1, next);
+    /** Returns the age of the override by the wall clock, or zero if that clock is behind. */
+    Duration overrideAge(long wallMillis) {
+        return Durations.capped(Duration.ofMillis(Math.max(0, wallMillis - overriddenAtMillis)));
     }
 
     SharedState withoutOverride() {
-        return new SharedState(circuitState, overrides, null);
+        return new SharedState(circuitState, overrides, null, 0);
     }
 
     Bytes encode() {
@@ -56,10 +54,8 @@ record SharedState(
         if (override != null) {
             fields.put("override", override.mode().name())
                     .put("timeToLiveMillis", override.timeToLive().toMillis())
+                    .put("atMillis", overriddenAtMillis)
                     .put("reason", override.reason());
-        }
-        if (!elapsed.isZero()) {
-            fields.put("elapsedMillis", elapsed.toMillis());
         }
         return fields.format(HEADING);
     }
@@ -77,12 +73,11 @@ record SharedState(
         Fields fields = Fields.parse(HEADING, value)
                 .orElseThrow(() -> new IllegalArgumentException("the value does not begin with " + HEADING));
         ManualOverride override = override(fields);
-        long elapsedMillis = override == null || fields.find("elapsedMillis").isEmpty()
-                ? 0
-                : Math.min(
-                        number(fields, "elapsedMillis"), override.timeToLive().toMillis());
         return new SharedState(
-                circuitState(fields), number(fields, "overrides"), override, Duration.ofMillis(elapsedMillis));
+                circuitState(fields),
+                number(fields, "overrides"),
+                override,
+                override == null ? 0 : number(fields, "atMillis"));
     }
 
     private static CircuitState circuitState(Fields fields) {

@@ -30,9 +30,6 @@ final class StateSync {
     /** The longest time that an instance waits before it commits a change that all can see. */
     static final long STAGGER_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** The longest time between two writes of an override's age. */
-    private static final Duration AGE_INTERVAL = Duration.ofSeconds(10);
-
     /** How long the backend may refuse commits before an instance stops waiting for an open state to end. */
     private static final long REFUSAL_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -93,7 +90,7 @@ final class StateSync {
         if (shared.override() != null) {
             return circuit.isDue(entries.overrideEndsNanos(), now)
                     ? write(entries, shared.withoutOverride())
-                    : overrideAge(entries, shared, now, AGE_INTERVAL);
+                    : Optional.empty();
         }
         if (circuit.proposal() != null) {
             return Optional.empty();
@@ -131,23 +128,6 @@ final class StateSync {
 
     private List<RecentCalls> voters(BreakerEntries entries, long epoch) {
         return entries.callsOfActiveInstances(epoch, calls -> OpeningDecision.mayVote(calls, circuit.options()));
-    }
-
-    /** Passes the age of an override on to the successor of this instance. Does not wait for the backend. */
-    void storeOverrideAge(BreakerEntries entries, SharedState shared, long now) {
-        overrideAge(entries, shared, now, Circuit.TICK).ifPresent(commit -> Failures.commit(session, commit.build()));
-    }
-
-    /**
-     * Stores how long the override has held, if the stored age is behind by the given time. Otherwise each replacement
-     * of all instances would start its time again.
-     */
-    private Optional<Commit.Builder> overrideAge(
-            BreakerEntries entries, SharedState shared, long now, Duration behind) {
-        Duration age = entries.overrideAge(now);
-        return shared.override() != null && age.minus(shared.elapsed()).compareTo(behind) >= 0
-                ? write(entries, shared.withElapsed(age))
-                : Optional.empty();
     }
 
     private Optional<Commit.Builder> write(BreakerEntries entries, SharedState next) {

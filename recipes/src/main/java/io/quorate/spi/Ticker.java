@@ -1,6 +1,8 @@
 package io.quorate.spi;
 
 import io.quorate.ForAuthors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * A source of elapsed time, the only one that recipes know.
@@ -21,6 +23,29 @@ public interface Ticker {
      */
     default long awakeNanos() {
         return nanos();
+    }
+
+    /**
+     * Returns the wall clock, in milliseconds since 1970. It may jump and differ between machines. Use it only for time
+     * during which no process ran, and never for a lease. May be called by any thread.
+     */
+    default long wallMillis() {
+        return System.currentTimeMillis();
+    }
+
+    /** Returns a ticker for virtual time, whose wall clock follows the given nanoseconds. */
+    static Ticker virtual(LongSupplier nanos) {
+        return new Ticker() {
+            @Override
+            public long nanos() {
+                return nanos.getAsLong();
+            }
+
+            @Override
+            public long wallMillis() {
+                return TimeUnit.NANOSECONDS.toMillis(nanos());
+            }
+        };
     }
 
     /**

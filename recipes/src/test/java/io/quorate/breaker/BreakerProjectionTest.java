@@ -64,7 +64,7 @@ final class BreakerProjectionTest {
     @Test
     void sharedStateIsShownUnlessItIsOfAnotherVersion() {
         ManualOverride override = ManualOverride.forcedOpen("maintenance", Duration.ofMinutes(1));
-        SharedState open = new SharedState(new CircuitState(State.OPEN, 7, 1), 1, override);
+        SharedState open = new SharedState(new CircuitState(State.OPEN, 7, 1), 1, override, 0);
 
         assertThat(apply(true, put(STATE, open.encode())))
                 .containsEntry("shop/payments", new BreakerSnapshot(State.OPEN, 7, Optional.of(override), List.of()));

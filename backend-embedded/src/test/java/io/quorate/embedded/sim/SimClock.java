@@ -27,7 +27,8 @@ final class SimClock implements Ticker {
         return offset + (long) (timeline.now() * 1_000 * rate);
     }
 
-    long wallMillis() {
+    @Override
+    public long wallMillis() {
         return 1_700_000_000_000L + setByMillis + nanos() / 1_000_000;
     }
 

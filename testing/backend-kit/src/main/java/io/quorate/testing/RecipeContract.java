@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 /**
  * A backend and clients of it, for the contracts of recipes, and what is checked after each of their tests.
  *
- * <p>Tests with blocking calls are skipped on a backend in virtual time, where no thread could let time pass meanwhile.
+ * <p>In virtual time, a test may make blocking calls only on its own thread, and on clients that have a session.
  */
 @ForAuthors
 public abstract class RecipeContract implements BackendFixture.Factory {
@@ -139,13 +139,6 @@ public abstract class RecipeContract implements BackendFixture.Factory {
     /** Brings what a client reads up to date with what others have done, see {@link Read#SYNCED}. */
     protected final void catchUp(Quorate client) {
         await(session(client).get(Key.of("any"), Read.LATEST));
-    }
-
-    /**
-     * Lets the test make blocking calls in virtual time as well, on its own thread and on clients that have a session.
-     */
-    protected final void allowBlockingCalls() {
-        fixture.virtualTime().ifPresent(VirtualTime::advanceInBlockingCalls);
     }
 
     /** Skips the test in virtual time. */

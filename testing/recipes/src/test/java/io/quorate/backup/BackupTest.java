@@ -37,7 +37,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,11 +52,6 @@ final class BackupTest extends RecipeContract {
     @Override
     public BackendFixture newFixture() {
         return new ModelFixture(1, Duration.ofMillis(1));
-    }
-
-    @BeforeEach
-    void letCallsBlock() {
-        allowBlockingCalls();
     }
 
     private Quorate client(String namespace) {

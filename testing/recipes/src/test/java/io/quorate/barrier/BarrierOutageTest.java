@@ -286,7 +286,6 @@ final class BarrierOutageTest extends RecipeContract {
 
     @Test
     void blockingCallThatEndsWithoutAnAnswerGivesUp() {
-        allowBlockingCalls();
         Quorate client = altered();
         faults.put("commit", call -> new CompletableFuture<>());
         assertThatThrownBy(() -> DistributedBarrier.of(client, NAME, 1).enter(SECOND))

@@ -110,8 +110,7 @@ final class BreakerDeploymentTest extends RecipeContract {
 
         pass(20);
         assertThat(restarted.view().state()).isEqualTo(State.OPEN);
-        // The successor repeats the seconds since the last write, which are at most 11.
-        pass(17);
+        pass(7);
         assertThat(restarted.view().state()).isEqualTo(State.CLOSED);
     }
 
@@ -133,6 +132,36 @@ final class BreakerDeploymentTest extends RecipeContract {
         pass(9);
         assertThat(breaker.view().override()).isEmpty();
         assertThat(breaker.view().state()).isEqualTo(State.CLOSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 590, 610, 86_400})
+    void overrideAgesWhileNoInstanceRuns(int seconds) throws InterruptedException {
+        Quorate operator = open("operator");
+        CircuitBreaker.overrideByName(
+                operator, "payments", ManualOverride.forcedOpen("maintenance", Duration.ofMinutes(10)));
+        await(operator.closeAsync());
+        pass(seconds);
+
+        CircuitBreaker breaker = open("job").circuitBreaker("payments");
+
+        assertThat(breaker.tryAcquirePermission().isPresent())
+                .as("the first call passes")
+                .isEqualTo(seconds > 600);
+    }
+
+    @Test
+    void onlyTheFirstBreakerWaitsForASilentBackend() {
+        Quorate client = open("a");
+        Session session = session(client);
+        model.hang(session);
+        assertThat(client.circuitBreaker("first").view().authority()).isEqualTo(Authority.DETACHED);
+        long before = model.time().ticker().nanos();
+
+        assertThat(client.circuitBreaker("second").tryAcquirePermission()).isPresent();
+
+        assertThat(model.time().ticker().nanos()).isEqualTo(before);
+        model.restore(session);
     }
 
     @Test
@@ -252,7 +281,6 @@ final class BreakerDeploymentTest extends RecipeContract {
         for (boolean succeeds : List.of(false, false, true)) {
             pass(3_600);
             Quorate job = open("job");
-            await(CircuitBreaker.connect(job));
             CircuitBreaker breaker = job.circuitBreaker("payments");
             call(breaker, 5, succeeds);
             assertThat(breaker.view().rejected()).isEqualTo(succeeds ? 0 : 4);

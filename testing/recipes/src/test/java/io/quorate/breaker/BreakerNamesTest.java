@@ -135,7 +135,6 @@ final class BreakerNamesTest extends RecipeContract {
 
     @Test
     void toolOverridesWithoutStartingABreaker() throws InterruptedException {
-        allowBlockingCalls();
         Quorate client = open("a");
         await(CircuitBreaker.connect(client));
 

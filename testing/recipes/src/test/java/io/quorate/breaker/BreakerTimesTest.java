@@ -161,7 +161,6 @@ final class BreakerTimesTest extends RecipeContract {
 
     @Test
     void blockingOverrideForgetsTheCallsUnlessItOnlyCounts() throws InterruptedException {
-        allowBlockingCalls();
         CircuitBreaker breaker = breaker(client());
         breaker.acquirePermission().onSuccess();
 
@@ -242,7 +241,9 @@ final class BreakerTimesTest extends RecipeContract {
     @Test
     void listenerSeesTheWaitEndWithoutASessionOrACall() {
         model.stopService();
-        CircuitBreaker breaker = CircuitBreaker.of(openLazily("a"), NAME, OPTIONS);
+        Quorate client = openLazily("a");
+        CircuitBreaker.connect(client);
+        CircuitBreaker breaker = CircuitBreaker.of(client, NAME, OPTIONS);
         List<State> states = new ArrayList<>();
         breaker.onChange(change -> states.add(change.to()));
         fail(breaker);

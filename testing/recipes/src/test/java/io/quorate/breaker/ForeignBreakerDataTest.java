@@ -44,10 +44,12 @@ final class ForeignBreakerDataTest {
                 "quorate breaker 1\nstate=OPEN\nepoch=1\nround=99999999999999999999\noverrides=0",
                 "quorate breaker 1\nstate=CLOSED\nepoch=9223372036854775807\noverrides=0",
                 "quorate breaker 1\nstate=CLOSED\nepoch=1\noverrides=-1",
-                "quorate breaker 1\nstate=CLOSED\nepoch=1\noverrides=1\noverride=HALF\nreason=x\ntimeToLiveMillis=5",
-                "quorate breaker 1\nstate=CLOSED\nepoch=1\noverrides=1\noverride=DISABLED\nreason=\ntimeToLiveMillis=5",
+                "quorate breaker 1\nstate=CLOSED\nepoch=1\noverrides=1\noverride=HALF\n"
+                        + "atMillis=0\nreason=x\ntimeToLiveMillis=5",
+                "quorate breaker 1\nstate=CLOSED\nepoch=1\noverrides=1\noverride=DISABLED\nreason=\n"
+                        + "atMillis=0\ntimeToLiveMillis=5",
                 "quorate breaker 1\nstate=CLOSED\nepoch=1\noverrides=1\noverride=DISABLED\nreason=x\n"
-                        + "timeToLiveMillis=9223372036854775807"
+                        + "atMillis=0\ntimeToLiveMillis=9223372036854775807"
             })
     void instanceDecidesAloneUntilTheStateIsUnderstood(String state) {
         fail(20);

@@ -33,6 +33,7 @@ final class Instance {
         EventLoop callbacks = fixture.time().newEventLoop("callbacks of " + name);
         this.context = TestContext.on(counting(fixture.newBackend()), fixture.options(name), callbacks, callbacks);
         fixture.await(context.session());
+        CircuitBreaker.connect(context);
         this.breaker = CircuitBreaker.of(context, BreakerWorld.NAME, config);
     }
 

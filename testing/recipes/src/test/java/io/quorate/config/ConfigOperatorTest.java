@@ -47,7 +47,6 @@ final class ConfigOperatorTest extends RecipeContract {
 
     @Test
     void blockingCallsPublishCompareAndRollBack() throws InterruptedException {
-        allowBlockingCalls();
         ConfigPublisher publisher = open("operator").configPublisher(NAME);
         ConfigUpdate update =
                 limits(1, 2).by("a".repeat(128)).because("c".repeat(1024)).on(0);

@@ -72,7 +72,6 @@ final class LastGoodFileCloseTest extends RecipeContract {
     @ParameterizedTest
     @ValueSource(strings = {"configuration", "service"})
     void watcherCloseWaitsForAHangingDiskUntilTheTimeout(String kind) {
-        allowBlockingCalls();
         CompletableFuture<Boolean> writing = new CompletableFuture<>();
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         Watcher<?> watcher = start(kind, onFirstAccess(() -> {

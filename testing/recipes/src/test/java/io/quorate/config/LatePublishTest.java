@@ -57,7 +57,6 @@ final class LatePublishTest extends RecipeContract {
     @ParameterizedTest
     @MethodSource("stalls")
     void callThatTimedOutNeverOverwritesALaterPublish(int stalledRequest, boolean isFollowed) {
-        allowBlockingCalls();
         ConfigPublisher other = open("b").configPublisher(NAME);
         await(other.publishAsync(max(10)));
         ConfigWatcher<Limit> watcher = open("instance").watchConfig(NAME, Limit.class);

@@ -335,8 +335,6 @@ final class RolloutTest extends RecipeContract {
 
     @Test
     void blockingCallReportsOnItsOwnThread() throws InterruptedException {
-        allowBlockingCalls();
-
         assertThat(publisher
                         .rollOut(max(NEW), plan.bake(Duration.ofSeconds(20)))
                         .revision())
@@ -347,7 +345,6 @@ final class RolloutTest extends RecipeContract {
 
     @Test
     void interruptWithdrawsIt() {
-        allowBlockingCalls();
         Rollout interrupting = plan.onProgress(line -> Thread.currentThread().interrupt());
 
         assertThatThrownBy(() -> publisher.rollOut(max(NEW), interrupting)).isInstanceOf(InterruptedException.class);

@@ -61,7 +61,6 @@ final class BrokenConsumerTest extends RecipeContract {
 
     @Test
     void pollingConsumerGetsTheTasksOfABrokenOne() throws InterruptedException {
-        allowBlockingCalls();
         TaskQueue queue = put(TaskQueue.builder(NAME), 5);
         work(queue("broken"), TaskLease::closeAsync);
         time().advance(Duration.ofMinutes(1));

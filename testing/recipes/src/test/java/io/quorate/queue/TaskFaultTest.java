@@ -151,7 +151,6 @@ final class TaskFaultTest extends RecipeContract {
 
     @Test
     void pollThatCannotReadDoesNotCallTheQueueEmpty() throws InterruptedException {
-        allowBlockingCalls();
         TaskQueue queue = TaskQueue.builder(NAME).build(altered());
         refuseNext("list");
 
@@ -163,7 +162,6 @@ final class TaskFaultTest extends RecipeContract {
     @ParameterizedTest
     @ValueSource(ints = {500, 1_000})
     void takeWaitsForItsTimeoutAndSaysWhy(int millis) {
-        allowBlockingCalls();
         Quorate client = open("a", Duration.ofSeconds(10));
         Session session = session(client);
         TaskQueue queue = TaskQueue.builder(NAME).build(client);
@@ -181,7 +179,6 @@ final class TaskFaultTest extends RecipeContract {
 
     @Test
     void leaseEndsWhenItsTaskIsDone() throws InterruptedException {
-        allowBlockingCalls();
         Quorate client = open("a");
         TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, 2);
@@ -220,7 +217,6 @@ final class TaskFaultTest extends RecipeContract {
 
     @Test
     void operatorChangesOnlyTheTaskThatTheViewShowed() throws InterruptedException {
-        allowBlockingCalls();
         Quorate client = altered();
         TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, 1);

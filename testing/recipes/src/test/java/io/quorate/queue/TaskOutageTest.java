@@ -133,7 +133,6 @@ final class TaskOutageTest extends RecipeContract {
 
     @Test
     void pollWithZeroTimeoutGetsATaskAfterItsDelay() throws InterruptedException {
-        allowBlockingCalls();
         TaskQueue failing = delay(Duration.ofSeconds(30)).build(open("a"));
         put(failing, 1);
         failTwice(failing);
@@ -152,7 +151,6 @@ final class TaskOutageTest extends RecipeContract {
 
     @Test
     void shortPollEndsInTimeWithoutAConnection() throws InterruptedException {
-        allowBlockingCalls();
         Quorate client = open("a", Duration.ofSeconds(10));
         Session session = session(client);
         fixture().cut(session);

@@ -36,9 +36,7 @@ public abstract class ModelClients extends RecipeContract {
 
     @Override
     public final BackendFixture newFixture() {
-        ModelFixture model = new ModelFixture(1, Duration.ZERO);
-        model.time().advanceInBlockingCalls();
-        return model;
+        return new ModelFixture(1, Duration.ZERO);
     }
 
     protected final VirtualTime time() {

@@ -96,7 +96,6 @@ final class ShardHandOverTest extends ShardsOnModel {
 
     @Test
     void closeWaitsOnAThreadThatOnceBeganAnAsyncTask() {
-        allowBlockingCalls();
         ShardOwner a = host("a").startSlow(1);
         time().after(Duration.ofSeconds(1), log::obey);
 

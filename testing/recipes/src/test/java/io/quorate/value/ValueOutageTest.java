@@ -97,7 +97,6 @@ final class ValueOutageTest extends RecipeContract {
 
     @Test
     void updateThatRunsOutOfTimeChangesNothingAndSaysWhy() throws InterruptedException {
-        allowBlockingCalls();
         Quorate client = open("a", options -> options.operationTimeout(TIMEOUT));
         DistributedAtomicLong number = client.atomicLong(NAME);
         time().advance(TIMEOUT.multipliedBy(2));
@@ -196,7 +195,6 @@ final class ValueOutageTest extends RecipeContract {
 
     /** Opens the client whose requests the fields of this test record and alter. */
     private Quorate client() {
-        allowBlockingCalls();
         Backend backend = AlteredBackend.intercepting(fixture().backend(), (target, method, arguments, call) -> {
             if (method.equals("get")) {
                 requests.add("get " + arguments.get(1));

@@ -217,7 +217,7 @@ final class OldInstance implements AutoCloseable {
 
     private void useBreakers() throws InterruptedException {
         client.circuitBreaker("bank")
-                .override(CircuitBreaker.ManualOverride.forcedOpen("maintenance", Duration.ofDays(1)));
+                .override(CircuitBreaker.ManualOverride.forcedOpen("maintenance", Duration.ofDays(36_500)));
         CircuitBreaker post = client.circuitBreaker("post");
         until(() -> post.view().authority() == CircuitBreaker.Authority.CLUSTER);
         post.acquirePermission().onError(new IOException("refused"));

@@ -96,6 +96,8 @@ final class BreakerWorkload implements Workload {
 
         Instance(RecipeClient client) {
             this.client = client;
+            // The simulation must not block.
+            CircuitBreaker.connect(client.quorate());
             this.breaker = CircuitBreaker.of(client.quorate(), NAME, optionsOf(client.release()));
         }
 

@@ -9,6 +9,7 @@ import io.quorate.embedded.testing.VirtualEnsemble;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.mock.env.MockEnvironment;
 
 final class UnusedNamesTest {
@@ -19,9 +20,11 @@ final class UnusedNamesTest {
     void unusedBreakerIsFreedAndReturnsWithCurrentOptions() {
         try (VirtualEnsemble ensemble = VirtualEnsemble.start(1)) {
             Quorate quorate = ensemble.client("shop").quorate();
-            MockEnvironment environment = new MockEnvironment()
-                    .withProperty("quorate.breakers.defaults.minimum-voting-instances", "7")
-                    .withProperty("quorate.breakers.instances.bank.minimum-voting-instances", "9");
+            MockEnvironment environment = new MockEnvironment();
+            TestPropertyValues.of(
+                            "quorate.breakers.defaults.minimum-voting-instances=7",
+                            "quorate.breakers.instances.bank.minimum-voting-instances=9")
+                    .applyTo(environment);
             CircuitBreakers breakers = new CircuitBreakers(quorate, BreakerProperties.of(environment));
             breakers.startNamed();
             breakers.customize(URL, options -> options.minimumNumberOfCalls(8));

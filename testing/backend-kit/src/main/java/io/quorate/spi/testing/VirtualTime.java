@@ -61,7 +61,6 @@ public final class VirtualTime {
     private long nowNanos;
     private long sequence;
     private boolean stepping;
-    private boolean advancesInBlockingCalls;
 
     /** Creates a world without jitter at instant 0. */
     public VirtualTime(long seed) {
@@ -85,7 +84,7 @@ public final class VirtualTime {
 
     /** Returns the clock of this world. */
     public Ticker ticker() {
-        return () -> nowNanos;
+        return Ticker.virtual(() -> nowNanos);
     }
 
     /** Returns the source of all that is random in this world. */
@@ -258,13 +257,9 @@ public final class VirtualTime {
         }
     }
 
-    /** Lets the time pass from now on while the owner's thread waits in a blocking call of a client. */
-    public void advanceInBlockingCalls() {
-        advancesInBlockingCalls = true;
-    }
-
+    /** Lets the time pass while the owner's thread waits in a blocking call of a client. */
     void blockOn(CompletableFuture<?> future, Duration timeout) {
-        if (advancesInBlockingCalls && isOwnedByCaller() && !stepping) {
+        if (isOwnedByCaller() && !stepping) {
             Duration limit = timeout.compareTo(DEFAULT_LIMIT) < 0 ? timeout : DEFAULT_LIMIT;
             long end = nowNanos + limit.toNanos();
             if (!runUntil(future::isDone, limit)) {

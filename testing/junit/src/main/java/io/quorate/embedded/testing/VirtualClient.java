@@ -59,7 +59,7 @@ public final class VirtualClient {
         this.ensemble = ensemble;
         this.clock = clock;
         this.name = name;
-        this.ticker = () -> clock.nanos() + skippedNanos;
+        this.ticker = Ticker.virtual(() -> clock.nanos() + skippedNanos);
         this.eventLoops = new VirtualEventLoops(ensemble, ticker, this::planRun);
         this.frontEnd = new FrontEnd(
                 ensemble::running,

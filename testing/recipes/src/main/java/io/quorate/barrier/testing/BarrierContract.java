@@ -269,7 +269,6 @@ public abstract class BarrierContract extends RecipeContract {
 
     @Test
     void lastPartyEntersAndLeavesWithZeroTimeout() throws InterruptedException {
-        allowBlockingCalls();
         Watcher<SortedMap<Key, Entry>> queue = watch();
         CompletableFuture<Arrival> ana =
                 DistributedBarrier.of(open("ana"), NAME, 2).enterAsync(LONG);

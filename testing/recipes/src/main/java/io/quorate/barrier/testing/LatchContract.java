@@ -201,7 +201,6 @@ public abstract class LatchContract extends RecipeContract {
 
     @Test
     void waitingEndsInTimeAndSaysWhy() throws InterruptedException {
-        allowBlockingCalls();
         DistributedCountDownLatch latch = latch("ana", 3);
         latch.countDown("part-1");
 
@@ -218,7 +217,6 @@ public abstract class LatchContract extends RecipeContract {
 
     @Test
     void openLatchPassesWithZeroTimeout() throws InterruptedException {
-        allowBlockingCalls();
         DistributedCountDownLatch gate = latch("ana", 1);
         assertThatThrownBy(() -> gate.await(Duration.ZERO))
                 .isInstanceOf(TimeoutExceededException.class)

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Assumptions;
@@ -259,7 +260,15 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
         await(b.overrideAsync(ManualOverride.metricsOnly("watching", Duration.ofHours(1))));
         eventually(() -> isClosed(a) && isClosed(b), "both pass calls");
         fail(a, 40);
-        eventually(() -> windows(clients().get(0)) == 1, "the calls are published");
+        // The rejected call has made the other instance active, so it publishes a window, too.
+        Watcher<SortedMap<String, BreakerSnapshot>> operator =
+                clients().get(1).admin().watchCircuitBreakers();
+        eventually(
+                () -> operator.isConnected()
+                        && operator.current().values().stream()
+                                .flatMap(seen -> seen.windows().stream())
+                                .anyMatch(window -> window.calls().failures() == 40),
+                "the calls are published");
         publishSomethingElse();
         assertThat(b.view().epoch()).as("nothing opens").isZero();
         assertThat(a.view().window().failures()).isEqualTo(40);
@@ -335,8 +344,12 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
         CircuitBreaker a = breaker(open("a"), QUICK);
         CircuitBreaker b = breaker(open("b"), QUICK);
 
+        // A test that polled the state could miss these three seconds.
+        List<CircuitBreaker.State> states = new CopyOnWriteArrayList<>();
+        b.onChange(change -> states.add(change.to()));
+
         await(a.overrideAsync(ManualOverride.forcedOpen("restart", Duration.ofSeconds(3))));
-        eventually(() -> isOpen(b), "it holds");
+        eventually(() -> states.contains(CircuitBreaker.State.OPEN), "it holds");
 
         eventually(() -> isClosed(a) && isClosed(b), "it ends");
         assertThat(b.view().override()).isEmpty();
@@ -501,10 +514,8 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
     @Test
     void firstCallOfANewBreakerObeysTheSharedState() {
         trip(breaker(open("a"), LASTING));
-        Quorate late = open("late");
-        await(CircuitBreaker.connect(late));
 
-        assertThat(CircuitBreaker.of(late, NAME, LASTING).tryAcquirePermission())
+        assertThat(CircuitBreaker.of(open("late"), NAME, LASTING).tryAcquirePermission())
                 .isEmpty();
     }
 

@@ -72,7 +72,6 @@ public abstract class TaskDeliveryContract extends RecipeContract {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void shortPollReturnsAnAvailableTask(int millis) throws InterruptedException {
-        allowBlockingCalls();
         Duration timeout = Duration.ofMillis(millis);
         Quorate producer = open("producer");
         TaskQueue queue = TaskQueue.builder(NAME).build(open("consumer"));

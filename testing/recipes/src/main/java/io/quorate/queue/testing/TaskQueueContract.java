@@ -562,7 +562,6 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void blockingMethodsDoTheSame() throws Exception {
-        allowBlockingCalls();
         TaskQueue queue = TaskQueue.builder(NAME).build(open("a"));
         assertThat(queue.poll(Duration.ofMillis(1))).isEmpty();
         assertThatThrownBy(() -> queue.take(Duration.ofMillis(1)))

@@ -33,7 +33,6 @@ import io.quorate.recipes.testing.Handle.Listening;
 import io.quorate.recipes.testing.Handle.Setup;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
-import io.quorate.spi.testing.VirtualTime;
 import io.quorate.testing.AlteredBackend;
 import io.quorate.testing.RecipeContract;
 import io.quorate.value.AtomicValue;
@@ -51,7 +50,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -84,11 +82,6 @@ public abstract class HandleContract extends RecipeContract {
 
     static Stream<Handle<?>> withTimedWaits() {
         return all().filter(row -> !row.timedWaits.isEmpty());
-    }
-
-    @BeforeEach
-    final void letBlockingCallsPassTime() {
-        fixture().virtualTime().ifPresent(VirtualTime::advanceInBlockingCalls);
     }
 
     @Test

@@ -274,6 +274,7 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
     }
 
     private static CompletableFuture<Object> overrideBreaker(Quorate client, String name) {
+        CircuitBreaker.connect(client);
         CircuitBreaker breaker = client.circuitBreaker(name);
         CompletableFuture<Object> changed = new CompletableFuture<>();
         breaker.onChange(change -> change.override().ifPresent(changed::complete));

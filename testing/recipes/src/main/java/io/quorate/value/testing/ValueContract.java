@@ -392,7 +392,6 @@ public abstract class ValueContract extends RecipeContract {
 
     @Test
     void blockingCallsReturnWhatTheOthersDo() throws InterruptedException {
-        allowBlockingCalls();
         DistributedAtomicLong number = number("a");
 
         assertThat(number.addAndGet(3)).isEqualTo(3);

@@ -316,7 +316,6 @@ final class JobTermTest extends JobContract {
 
     @Test
     void taskThatClosesItsJobDoesNotWaitForItself() {
-        allowBlockingCalls();
         SteeredHost host = new SteeredHost(open("a"));
         ScheduledJob job = settle(
                 builder(log.brief("a")).task(run -> instances.get(0).job().close()), host);
@@ -335,7 +334,6 @@ final class JobTermTest extends JobContract {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void closeOfAnIdleLeaderIsPromptAndLeavesNothing(boolean isBlocking) {
-        allowBlockingCalls();
         SteeredHost host = new SteeredHost(open("a"));
         ScheduledJob.Builder builder = builder(log.brief("a"));
         ScheduledJob job = (isBlocking ? builder.task(run -> {}) : builder).build(host);
