@@ -262,7 +262,8 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
         MethodRules.refuse(
                 beans.getBeanNamesForType(RecipeLifecycle.class, false, false).length == 0,
                 "Quorate is switched off by quorate.enabled=false or an excluded auto-configuration;"
-                        + " for a single instance or a test, set quorate.uri=embedded: instead");
+                        + " for a single instance or a test, set quorate.uri=embedded: instead;"
+                        + " to stop jobs and elections, set quorate.auto-startup=false");
     }
 
     private void requireNotStarted() {

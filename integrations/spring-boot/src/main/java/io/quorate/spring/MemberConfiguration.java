@@ -29,7 +29,8 @@ class MemberConfiguration {
     @Bean(destroyMethod = "stop")
     @ConditionalOnMissingBean
     EnsembleMember quorateMember(QuorateProperties properties, Environment environment) throws InterruptedException {
-
+        BackendChoice.refuseVariableInTest("quorate.member.addresses", environment);
+        BackendChoice.refuseVariableInTest("quorate.member.config", environment);
         EnsembleMember member;
         try {
             member = EnsembleMember.of(MemberOptions.from(MemberSettings.of(environment)))

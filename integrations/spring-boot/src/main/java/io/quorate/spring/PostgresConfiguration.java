@@ -6,17 +6,24 @@ import io.quorate.postgres.PostgresBackend;
 import io.quorate.postgres.PostgresFence;
 import io.quorate.postgres.PostgresOptions;
 import io.quorate.spi.Backend;
+import io.quorate.spring.QuorateProperties.Start;
+import java.util.Optional;
 import javax.sql.DataSource;
+import org.springframework.beans.factory.NoSuchBeanDefinitionException;
+import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
@@ -24,7 +31,6 @@ import org.springframework.util.StringUtils;
 /** Uses the application's data source as the backend if no other one is named, and offers fenced transactions. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(PostgresBackend.class)
-@ConditionalOnSingleCandidate(DataSource.class)
 class PostgresConfiguration {
 
     static final String BACKEND = "quoratePostgresBackend";
@@ -34,12 +40,49 @@ class PostgresConfiguration {
     @ConditionalOnMissingBean({Backend.class, QuorateConnectionDetails.class})
     @Conditional(NoOtherBackend.class)
     @DependsOnDatabaseInitialization
-    Backend quoratePostgresBackend(DataSource dataSource, QuorateProperties properties) {
+    Backend quoratePostgresBackend(
+            @QuorateDataSource ObjectProvider<DataSource> marked,
+            ObjectProvider<DataSource> all,
+            QuorateProperties properties,
+            ApplicationContext context) {
+        if (namesOtherBackend(context.getEnvironment())) {
+            throw new StartException(
+                    "quorate.uri or quorate.member is set, but the application was built ahead of time for its data source.",
+                    "Remove the property, or set it during the build, too.",
+                    null);
+        }
+        DataSource dataSource = choose(marked, all);
+        Backend backend = PostgresBackend.create(dataSource, optionsOf(properties.postgres()));
+        // A lazy start must not wait for a server that is down.
+        boolean trustsUrl =
+                properties.start() == Start.LAZILY && backend.address().startsWith("postgresql://");
+        Optional<OtherDatabase> other = trustsUrl ? Optional.empty() : OtherDatabase.of(dataSource);
+        if (other.isPresent()) {
+            backend.close();
+            return other.get().substitute(context.getClassLoader());
+        }
+
         if (ClassUtils.isPresent(
                 "com.zaxxer.hikari.HikariDataSource", getClass().getClassLoader())) {
             HikariPool.requireRoom(dataSource);
         }
-        QuorateProperties.Postgres postgres = properties.postgres();
+        return backend;
+    }
+
+    private static DataSource choose(ObjectProvider<DataSource> marked, ObjectProvider<DataSource> all) {
+        try {
+            return marked.getIfAvailable(all::getObject);
+        } catch (NoUniqueBeanDefinitionException e) {
+            throw new StartException(
+                    "Quorate cannot choose among the data sources " + e.getBeanNamesFound() + ".",
+                    "Mark exactly one of them with @QuorateDataSource.",
+                    null);
+        } catch (NoSuchBeanDefinitionException e) {
+            throw BackendChoice.missing();
+        }
+    }
+
+    private static PostgresOptions optionsOf(QuorateProperties.Postgres postgres) {
         PostgresOptions.Builder options = PostgresOptions.builder()
                 .createSchema(postgres.createSchema())
                 .losslessFailover(postgres.losslessFailover());
@@ -49,12 +92,13 @@ class PostgresConfiguration {
             throw new StartException(
                     "Quorate cannot use this schema: " + e.getMessage(), "Correct quorate.postgres.schema.", e);
         }
-        return PostgresBackend.create(dataSource, options.build());
+        return options.build();
     }
 
     /** Lazy, so that only an application that uses it fails to start on another backend. */
     @Bean
     @Lazy
+    @ConditionalOnSingleCandidate(DataSource.class)
     @ConditionalOnClass(name = "org.springframework.jdbc.datasource.DataSourceUtils")
     @ConditionalOnMissingBean
     TransactionFence quorateTransactionFence(Quorate quorate, DataSource dataSource) {
@@ -68,6 +112,11 @@ class PostgresConfiguration {
                             + " backend, store the lease's token in the rows.",
                     e);
         }
+    }
+
+    private static boolean namesOtherBackend(Environment environment) {
+        return StringUtils.hasText(environment.getProperty("quorate.uri"))
+                || MemberSettings.anyName(environment).isPresent();
     }
 
     /** A class of its own, because the application may have another pool. */
@@ -89,8 +138,7 @@ class PostgresConfiguration {
     static final class NoOtherBackend implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return !StringUtils.hasText(context.getEnvironment().getProperty("quorate.uri"))
-                    && MemberSettings.anyName(context.getEnvironment()).isEmpty();
+            return !namesOtherBackend(context.getEnvironment());
         }
     }
 }

@@ -76,14 +76,10 @@ public final class QuorateAutoConfiguration {
         }
         String uri = properties.uri();
         if (uri == null || uri.isBlank()) {
-            throw new StartException(
-                    "Quorate does not know its backend: the property quorate.uri is missing.",
-                    "To use the application's PostgreSQL, add io.quorate:quorate-backend-postgres and define one DataSource, or mark one as primary."
-                            + " Otherwise set quorate.uri, for example to zookeeper://host1:2181,host2:2181/shop,"
-                            + " or set quorate.member.addresses if the instances of this application"
-                            + " are their own quorum. For a single instance and for tests, quorate.uri=embedded: is enough."
-                            + " To switch Quorate off, set quorate.enabled=false.",
-                    null);
+            throw BackendChoice.missing();
+        }
+        if (!uri.startsWith(BackendChoice.PRIVATE)) {
+            BackendChoice.refuseVariableInTest("quorate.uri", environment);
         }
         return () -> uri;
     }
@@ -112,7 +108,10 @@ public final class QuorateAutoConfiguration {
             ObjectProvider<QuorateListener> listeners,
             ObjectProvider<LoggingSystem> logging)
             throws InterruptedException {
-        if (properties.postgres().isSet() && !beans.containsBean(PostgresConfiguration.BACKEND)) {
+        // A test that replaces the backend still has the properties of production.
+        if (properties.postgres().isSet()
+                && !beans.containsBean(PostgresConfiguration.BACKEND)
+                && !BackendChoice.isPrivate(backend)) {
             throw new StartException(
                     "A property below quorate.postgres is set, but Quorate does not use the application's data source.",
                     "Remove quorate.postgres.*. A postgresql:// URI takes these settings as parameters.",
@@ -129,6 +128,7 @@ public final class QuorateAutoConfiguration {
         }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         listeners.orderedStream().forEach(builder::listener);
+        BackendChoice.report(backend, namespace == null ? "/" : namespace, sourceOf(backend, beans, environment));
         if (properties.start() == Start.LAZILY) {
             return builder.openLazily(backend);
         }
@@ -136,6 +136,16 @@ public final class QuorateAutoConfiguration {
         Quorate opened = builder.open(backend);
         quiet.end();
         return opened;
+    }
+
+    private static String sourceOf(Backend backend, BeanFactory beans, Environment environment) {
+        if (beans.containsBean(PostgresConfiguration.BACKEND)) {
+            return BackendChoice.isPrivate(backend) ? "the in-memory data source" : "the data source";
+        }
+        if (beans.containsBean("quorateConnectionDetails")) {
+            return BackendChoice.originOf("quorate.uri", environment);
+        }
+        return beans.containsBean("quorateMember") ? "quorate.member.*" : "a bean of the application";
     }
 
     @Bean
@@ -173,7 +183,7 @@ public final class QuorateAutoConfiguration {
             ConfigurableListableBeanFactory beans,
             AnnotatedMethods methods,
             QuorateProperties properties) {
-        return new RecipeLifecycle(quorate, beans, methods, properties.leaderOnlyGrace());
+        return new RecipeLifecycle(quorate, beans, methods, properties);
     }
 
     /** Checks live configurations in applications with Jakarta Validation. */

@@ -15,6 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param member Member of an embedded quorum, which this instance runs instead of using quorate.uri.
  * @param postgres Backend on the data source of the application, which is used if quorate.uri is not set.
  * @param start Whether the start of the application waits for the backend.
+ * @param autoStartup Whether to start jobs, elections and shard owners. Switch it off for a test or a one-off command.
  * @param namespace Key below which all keys of this application live, such as "/shop". By default there is none.
  * @param sessionTimeout Time without a sign of life after which the backend frees what this instance holds.
  * @param operationTimeout Time that a blocking operation without a limit of its own waits for the backend.
@@ -30,6 +31,7 @@ record QuorateProperties(
         @DefaultValue Member member,
         @DefaultValue Postgres postgres,
         @DefaultValue("wait") Start start,
+        @DefaultValue("true") boolean autoStartup,
         @Nullable String namespace,
         @DefaultValue("15s") Duration sessionTimeout,
         @DefaultValue("10s") Duration operationTimeout,

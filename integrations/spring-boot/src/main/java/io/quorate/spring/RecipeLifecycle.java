@@ -3,6 +3,7 @@ package io.quorate.spring;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Quorate;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderElection;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
@@ -35,6 +37,8 @@ import org.springframework.context.SmartLifecycle;
  */
 final class RecipeLifecycle implements SmartLifecycle {
 
+    private static final Logger log = EscapingLogger.of(RecipeLifecycle.class);
+
     /** How long an interrupted {@link LeaderOnly} method may take to end before another instance leads. */
     private static final Duration LEADER_ONLY_TIMEOUT = Duration.ofSeconds(5);
 
@@ -44,6 +48,7 @@ final class RecipeLifecycle implements SmartLifecycle {
     private final ConfigurableListableBeanFactory beans;
     private final AnnotatedMethods methods;
     private final Duration leaderOnlyGrace;
+    private final boolean autoStartup;
     private final List<Started> started = new ArrayList<>();
     private final Map<LeaderOnlyWork, Candidate> elections = new HashMap<>();
     private volatile boolean running;
@@ -69,12 +74,14 @@ final class RecipeLifecycle implements SmartLifecycle {
             Quorate quorate,
             ConfigurableListableBeanFactory beans,
             AnnotatedMethods methods,
-            Duration leaderOnlyGrace) {
+            QuorateProperties properties) {
+        this.leaderOnlyGrace = properties.leaderOnlyGrace();
+        this.autoStartup = properties.autoStartup();
         if (leaderOnlyGrace.isNegative()) {
             throw new IllegalArgumentException(
                     "quorate.leader-only-grace must not be negative, but is " + leaderOnlyGrace);
         }
-        this.leaderOnlyGrace = leaderOnlyGrace;
+
         this.quorate = quorate;
         this.beans = beans;
         this.methods = methods;
@@ -82,6 +89,11 @@ final class RecipeLifecycle implements SmartLifecycle {
 
     @Override
     public void start() {
+        // Not isAutoStartup(): Spring ignores it when code calls start() on the context.
+        if (!autoStartup) {
+            log.info("This instance runs no jobs and joins no elections, because quorate.auto-startup is false");
+            return;
+        }
         Collection<Candidate> candidates = beansOf(Candidate.class);
         candidates.forEach(this::start);
         beansOf(ShardOwner.class).forEach(owner -> start(owner::start, owner::closeAsync, owner::close));

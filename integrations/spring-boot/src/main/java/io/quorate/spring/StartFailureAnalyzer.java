@@ -13,13 +13,15 @@ final class StartFailureAnalyzer implements FailureAnalyzer {
     public @Nullable FailureAnalysis analyze(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof StartException start) {
-                return new FailureAnalysis(start.getMessage(), start.advice(), cause);
+                return new FailureAnalysis(start.problem(), start.advice(), cause);
             }
             if (cause instanceof BackendUnavailableException) {
                 return new FailureAnalysis(
                         "Quorate cannot use its backend: " + cause.getMessage(),
-                        "If the description says what to do, do that. Otherwise start the backend, or correct its address in quorate.uri, in spring.datasource.url or in your bean of type Backend."
-                                + " To start the application without it, set quorate.start=lazily.",
+                        "Start the backend, or correct its address in quorate.uri, in spring.datasource.url or in your"
+                                + " bean of type Backend. With quorate.start=lazily the application starts during an"
+                                + " outage, but gets no lock until the backend answers. For a test, add"
+                                + " io.quorate:quorate-backend-embedded and set quorate.uri=embedded:",
                         cause);
             }
             if (cause instanceof AccessDeniedException) {

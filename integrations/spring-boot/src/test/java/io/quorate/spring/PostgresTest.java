@@ -197,7 +197,7 @@ final class PostgresTest {
                 .hasStackTraceContaining("keeps two connections");
         assertThatThrownBy(() -> start(List.of(Invoices.class), "quorate.uri=embedded:"))
                 .hasStackTraceContaining("is not PostgreSQL");
-        assertThatThrownBy(() -> start(List.of(), "quorate.uri=embedded:", "quorate.postgres.schema=a"))
+        assertThatThrownBy(() -> start(List.of(), "quorate.uri=postgresql://localhost/a", "quorate.postgres.schema=a"))
                 .hasStackTraceContaining("below quorate.postgres");
         assertThatThrownBy(() -> start(List.of(), "quorate.postgres.schema=public"))
                 .hasStackTraceContaining("for Quorate alone");

@@ -24,7 +24,7 @@ final class Credentials {
                 paramLabel = "DIR",
                 description = {
                     "A directory with tls.crt, tls.key and ca.crt, for zookeeper://.",
-                    "The default is QUORATE_TLS_DIR."
+                    "The default is QUORATE_CLI_TLS_DIR."
                 })
         private @Nullable Path directory;
 
@@ -32,14 +32,17 @@ final class Credentials {
                 names = "--tls-cert",
                 scope = ScopeType.INHERIT,
                 paramLabel = "FILE",
-                description = {"The client's certificate and its chain, in PEM.", "The default is QUORATE_TLS_CERT."})
+                description = {"The client's certificate and its chain, in PEM.", "The default is QUORATE_CLI_TLS_CERT."
+                })
         private @Nullable Path certificate;
 
         @Option(
                 names = "--tls-key",
                 scope = ScopeType.INHERIT,
                 paramLabel = "FILE",
-                description = {"The client's private key, in PEM without a password.", "The default is QUORATE_TLS_KEY."
+                description = {
+                    "The client's private key, in PEM without a password.",
+                    "The default is QUORATE_CLI_TLS_KEY."
                 })
         private @Nullable Path key;
 
@@ -47,7 +50,7 @@ final class Credentials {
                 names = "--tls-ca",
                 scope = ScopeType.INHERIT,
                 paramLabel = "FILE",
-                description = {"The trusted authorities, in PEM.", "The default is QUORATE_TLS_CA."})
+                description = {"The trusted authorities, in PEM.", "The default is QUORATE_CLI_TLS_CA."})
         private @Nullable Path authorities;
 
         @Option(
@@ -56,7 +59,7 @@ final class Credentials {
                 paramLabel = "FILE",
                 description = {
                     "A file with user:password, for zookeeper://.",
-                    "The default is QUORATE_DIGEST_FILE, or the text in QUORATE_DIGEST."
+                    "The default is QUORATE_CLI_DIGEST_FILE, or the text in QUORATE_CLI_DIGEST."
                 })
         private @Nullable Path digestFile;
 
@@ -71,25 +74,25 @@ final class Credentials {
         @Option(
                 names = "--to-tls-dir",
                 paramLabel = "DIR",
-                description = {"As --tls-dir, for the new backend.", "The default is QUORATE_TO_TLS_DIR."})
+                description = {"As --tls-dir, for the new backend.", "The default is QUORATE_CLI_TO_TLS_DIR."})
         private @Nullable Path directory;
 
         @Option(
                 names = "--to-tls-cert",
                 paramLabel = "FILE",
-                description = {"As --tls-cert, for the new backend.", "The default is QUORATE_TO_TLS_CERT."})
+                description = {"As --tls-cert, for the new backend.", "The default is QUORATE_CLI_TO_TLS_CERT."})
         private @Nullable Path certificate;
 
         @Option(
                 names = "--to-tls-key",
                 paramLabel = "FILE",
-                description = {"As --tls-key, for the new backend.", "The default is QUORATE_TO_TLS_KEY."})
+                description = {"As --tls-key, for the new backend.", "The default is QUORATE_CLI_TO_TLS_KEY."})
         private @Nullable Path key;
 
         @Option(
                 names = "--to-tls-ca",
                 paramLabel = "FILE",
-                description = {"As --tls-ca, for the new backend.", "The default is QUORATE_TO_TLS_CA."})
+                description = {"As --tls-ca, for the new backend.", "The default is QUORATE_CLI_TO_TLS_CA."})
         private @Nullable Path authorities;
 
         @Option(
@@ -97,7 +100,7 @@ final class Credentials {
                 paramLabel = "FILE",
                 description = {
                     "As --digest-file, for the new backend.",
-                    "The default is QUORATE_TO_DIGEST_FILE, or the text in QUORATE_TO_DIGEST."
+                    "The default is QUORATE_CLI_TO_DIGEST_FILE, or the text in QUORATE_CLI_TO_DIGEST."
                 })
         private @Nullable Path digestFile;
 
@@ -142,7 +145,7 @@ final class Credentials {
     }
 
     private String variable(String option) {
-        return "QUORATE_" + (prefix + option).toUpperCase(Locale.ROOT).replace('-', '_');
+        return "QUORATE_CLI_" + (prefix + option).toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
     /** Returns the name of an option and of its variable, for messages. */

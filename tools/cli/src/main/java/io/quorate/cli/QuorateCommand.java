@@ -104,18 +104,18 @@ public final class QuorateCommand implements Runnable {
             names = "--uri",
             scope = ScopeType.INHERIT,
             paramLabel = "URI",
-            defaultValue = "${env:QUORATE_URI}",
+            defaultValue = "${env:QUORATE_CLI_URI}",
             description =
-                    "The backend, such as postgresql://app@host/shop or zookeeper://host1:2181,host2:2181/shop. The default is the environment variable QUORATE_URI.")
+                    "The backend, such as postgresql://app@host/shop or zookeeper://host1:2181,host2:2181/shop. The default is the environment variable QUORATE_CLI_URI.")
     private @Nullable String uri;
 
     @Option(
             names = "--namespace",
             scope = ScopeType.INHERIT,
             paramLabel = "KEY",
-            defaultValue = "${env:QUORATE_NAMESPACE:-/}",
+            defaultValue = "${env:QUORATE_CLI_NAMESPACE:-/}",
             description =
-                    "The namespace of the application, if it has one. The default is the environment variable QUORATE_NAMESPACE.")
+                    "The namespace of the application, if it has one. The default is the environment variable QUORATE_CLI_NAMESPACE.")
     private String namespace = "/";
 
     @Option(
@@ -279,7 +279,7 @@ public final class QuorateCommand implements Runnable {
     private String uri() {
         if (uri == null || uri.isEmpty()) {
             throw new IllegalArgumentException(
-                    "name the backend with --uri or in QUORATE_URI, for example postgresql://app@localhost/shop or zookeeper://localhost:2181/shop");
+                    "name the backend with --uri or in QUORATE_CLI_URI, for example postgresql://app@localhost/shop or zookeeper://localhost:2181/shop");
         }
         return uri;
     }

@@ -100,7 +100,7 @@ final class CredentialsTest {
     void eachSideOfAMoveHasItsOwnCertificate() throws Exception {
         String source = "--uri=" + start(rsa);
         String target = start(ec);
-        Map<String, String> environment = Map.of("QUORATE_TLS_DIR", rsa.toString());
+        Map<String, String> environment = Map.of("QUORATE_CLI_TLS_DIR", rsa.toString());
         run(0, source, "config", "publish", "shop", "limit=20", "--tls-dir", rsa);
 
         runWith(environment, 0, source, "move", "--to", target, "--to-tls-dir", ec, "--clients-stopped", "--yes");
@@ -113,9 +113,9 @@ final class CredentialsTest {
     void serverMustHaveATrustedCertificateForItsName() throws Exception {
         String uri = "--uri=" + start(ec);
         Map<String, String> files = Map.of(
-                "QUORATE_TLS_CERT", ec.resolve("tls.crt").toString(),
-                "QUORATE_TLS_KEY", ec.resolve("pkcs8.key").toString(),
-                "QUORATE_TLS_CA", ec.resolve("ca.crt").toString());
+                "QUORATE_CLI_TLS_CERT", ec.resolve("tls.crt").toString(),
+                "QUORATE_CLI_TLS_KEY", ec.resolve("pkcs8.key").toString(),
+                "QUORATE_CLI_TLS_CA", ec.resolve("ca.crt").toString());
         runWith(files, 0, uri, "tree", "/");
 
         String impatient = uri + "?connectionTimeout=1s";
@@ -131,9 +131,9 @@ final class CredentialsTest {
         Path file = Files.writeString(directory.resolve("digest"), "ana:a:" + PASSWORD + "\n");
         run(0, uri, "--digest-file", file, "config", "publish", "shop", "limit=20");
 
-        assertThat(runWith(Map.of("QUORATE_DIGEST", "ana:a:" + PASSWORD), 0, uri, "config", "get", "shop"))
+        assertThat(runWith(Map.of("QUORATE_CLI_DIGEST", "ana:a:" + PASSWORD), 0, uri, "config", "get", "shop"))
                 .contains("20");
-        assertThat(runWith(Map.of("QUORATE_DIGEST", "ben:" + PASSWORD), FAILED, uri, "config", "get", "shop"))
+        assertThat(runWith(Map.of("QUORATE_CLI_DIGEST", "ben:" + PASSWORD), FAILED, uri, "config", "get", "shop"))
                 .doesNotContain(PASSWORD);
     }
 
@@ -141,9 +141,9 @@ final class CredentialsTest {
     void optionsThatCannotWorkAreRefused() {
         String uri = "--uri=zookeeper://127.0.0.1:1";
         String postgres = "postgresql://app@127.0.0.1:1/shop";
-        assertThat(run(FAILED, "--uri", postgres, "who", "--tls-dir", ec)).contains("QUORATE_TLS_*", "sslmode");
-        assertThat(runWith(Map.of("QUORATE_TO_DIGEST", "a:b"), FAILED, uri, "move", "--to", postgres))
-                .contains("QUORATE_TO_DIGEST", "PGPASSWORD");
+        assertThat(run(FAILED, "--uri", postgres, "who", "--tls-dir", ec)).contains("QUORATE_CLI_TLS_*", "sslmode");
+        assertThat(runWith(Map.of("QUORATE_CLI_TO_DIGEST", "a:b"), FAILED, uri, "move", "--to", postgres))
+                .contains("QUORATE_CLI_TO_DIGEST", "PGPASSWORD");
         assertThat(run(FAILED, "serve", directory, "--tls-dir", ec)).contains("no effect on serve");
         assertThat(run(FAILED, uri, "who", "--tls-cert", ec.resolve("tls.crt"))).contains("--tls-key");
         assertThat(run(FAILED, uri, "who", "--tls-dir", directory)).contains("cannot read", "ca.crt");
@@ -155,8 +155,8 @@ final class CredentialsTest {
     @Test
     void misplacedSecretIsNotPrinted() {
         String secret = "-----BEGIN " + PASSWORD;
-        for (String variable : List.of("QUORATE_DIGEST", "QUORATE_DIGEST_FILE", "QUORATE_TLS_KEY")) {
-            Map<String, String> environment = Map.of("QUORATE_TLS_DIR", ec.toString(), variable, secret);
+        for (String variable : List.of("QUORATE_CLI_DIGEST", "QUORATE_CLI_DIGEST_FILE", "QUORATE_CLI_TLS_KEY")) {
+            Map<String, String> environment = Map.of("QUORATE_CLI_TLS_DIR", ec.toString(), variable, secret);
             assertThat(runWith(environment, FAILED, "--uri=zookeeper://127.0.0.1:1", "who"))
                     .doesNotContain(PASSWORD);
         }

@@ -197,7 +197,7 @@ final class QuorateCommandTest {
     @Test
     void wrongUseIsExplained() {
         assertThat(run("who")).isEqualTo(QuorateCommand.FAILED);
-        assertThat(err).contains("QUORATE_URI");
+        assertThat(err).contains("QUORATE_CLI_URI");
         assertThat(runHere("lock", "backup", "pg_dump", "--file=x")).isEqualTo(QuorateCommand.FAILED);
         assertThat(err).contains("--file", "write -- before");
         assertThat(runHere("lock", "backup", "--wiat", "3s", "--", "true")).isEqualTo(QuorateCommand.FAILED);

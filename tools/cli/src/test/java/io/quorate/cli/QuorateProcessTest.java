@@ -76,7 +76,7 @@ final class QuorateProcessTest {
                         Path.of(System.getProperty("java.home"), "bin", "java")
                                 + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "
                                 + System.getProperty("java.class.path") + " " + QuorateCommand.class.getName());
-        builder.environment().put("QUORATE_URI", uri());
+        builder.environment().put("QUORATE_CLI_URI", uri());
         return builder.start();
     }
 
@@ -290,7 +290,7 @@ final class QuorateProcessTest {
     void threeServersWithTheSameSettingsSurviveAFailure() throws Exception {
         assumeTrue(OS.LINUX.isCurrentOs(), "needs several loopback addresses");
         Path key = Files.writeString(Files.createTempFile(directory, "cluster", ".key"), "5a".repeat(32));
-        String common = "unset QUORATE_URI; export QUORATE_MEMBER_CLUSTER=shop QUORATE_MEMBER_KEY_FILE=" + key
+        String common = "unset QUORATE_CLI_URI; export QUORATE_MEMBER_CLUSTER=shop QUORATE_MEMBER_KEY_FILE=" + key
                 + " QUORATE_MEMBER_ADDRESSES=127.0.{ordinal}.1:"
                 + FreePorts.find(1).get(0);
         IntFunction<String> command =

@@ -1,0 +1,110 @@
+package io.quorate.spring;
+
+import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.Backend;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+
+/** Keeps an application from using another backend than its developer thinks. */
+final class BackendChoice {
+
+    /** The start of the URI and of the address of a backend that no other process shares. */
+    static final String PRIVATE = "embedded:";
+
+    private static final Logger log = EscapingLogger.of(BackendChoice.class);
+
+    private static final List<String> TEST_FRAMEWORKS =
+            List.of("org.junit.", "org.testng.", "org.springframework.test.context.");
+
+    private BackendChoice() {}
+
+    static StartException missing() {
+        return new StartException(
+                "Quorate does not know its backend: the property quorate.uri is missing.",
+                "To use the application's PostgreSQL, add io.quorate:quorate-backend-postgres and define a DataSource."
+                        + " Otherwise set quorate.uri, for example to zookeeper://host1:2181,host2:2181/shop,"
+                        + " or set quorate.member.addresses if the instances of this application are their own quorum."
+                        + " For a single instance and for tests, quorate.uri=embedded: is enough."
+                        + " To switch Quorate off, set quorate.enabled=false.",
+                null);
+    }
+
+    static boolean isPrivate(Backend backend) {
+        return backend.address().startsWith(PRIVATE);
+    }
+
+    /** Logs the backend, its namespace, and the setting or bean that chose it. */
+    static void report(Backend backend, String namespace, String source) {
+        String address = backend.address();
+        if (address.startsWith(PRIVATE)) {
+            log.warn(
+                    "Quorate uses a private backend, chosen by {}. Its locks, leaders and jobs do not exclude other"
+                            + " instances",
+                    source);
+        } else {
+            log.info(
+                    "Quorate uses the backend {} with the namespace {}, chosen by {}",
+                    address.isEmpty() ? backend.getClass().getName() : address,
+                    namespace,
+                    source);
+        }
+    }
+
+    /** Returns the name of a property, with the file or variable that sets it. */
+    static String originOf(String property, Environment environment) {
+        return property
+                + find(property, environment)
+                        .map(ConfigurationProperty::getOrigin)
+                        .map(origin -> " (" + origin + ")")
+                        .orElse("");
+    }
+
+    /**
+     * Fails if an environment variable sets a property in a test. Variables take precedence over the files of the test,
+     * which would then run its jobs on the backend that the developer's shell happens to name.
+     */
+    static void refuseVariableInTest(String property, Environment environment) {
+        boolean isVariable = find(property, environment)
+                .filter(found -> !found.getValue().toString().isBlank())
+                .map(ConfigurationProperty::getSource)
+                .map(ConfigurationPropertySource::getUnderlyingSource)
+                // By name, because libraries such as Jasypt replace the source with a wrapper.
+                .filter(source -> source instanceof PropertySource<?> named
+                        && named.getName().endsWith(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME))
+                .isPresent();
+        if (isVariable && isTest()) {
+            throw new StartException(
+                    "An environment variable would connect this test to a real backend: "
+                            + originOf(property, environment) + ".",
+                    "Unset the variable; the command line reads QUORATE_CLI_URI instead. If the test needs that"
+                            + " backend, pass -D" + property + "=... to it.",
+                    null);
+        }
+    }
+
+    private static Optional<ConfigurationProperty> find(String property, Environment environment) {
+        ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
+        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+            ConfigurationProperty found = source.getConfigurationProperty(name);
+            if (found != null) {
+                return Optional.of(found);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Looks at the stack, because some applications also have a test framework on their class path in production. */
+    private static boolean isTest() {
+        return StackWalker.getInstance()
+                .walk(frames ->
+                        frames.anyMatch(frame -> TEST_FRAMEWORKS.stream().anyMatch(frame.getClassName()::startsWith)));
+    }
+}

@@ -1,0 +1,68 @@
+package io.quorate.spring;
+
+import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+
+/**
+ * A database that is not PostgreSQL, such as the H2 of a test.
+ *
+ * @param isInMemory whether it lives in this process, so that no other instance shares its data
+ */
+record OtherDatabase(String product, boolean isInMemory) {
+
+    private static final String ENGINE = "io.quorate.embedded.EmbeddedEnsemble";
+
+    /** Does not match a server that keeps its data in memory, such as {@code jdbc:h2:tcp://host/mem:shop}. */
+    private static final Pattern IN_MEMORY = Pattern.compile("jdbc:(h2:mem|hsqldb:mem|derby:memory|sqlite::memory):.*");
+
+    /** Asks the database. Returns empty if it is PostgreSQL or does not answer. */
+    static Optional<OtherDatabase> of(DataSource dataSource) {
+        try (Connection connection = dataSource.getConnection()) {
+            DatabaseMetaData database = connection.getMetaData();
+            String product = database.getDatabaseProductName();
+            boolean isInMemory =
+                    IN_MEMORY.matcher(String.valueOf(database.getURL())).matches();
+            return product.equals("PostgreSQL")
+                    ? Optional.empty()
+                    : Optional.of(new OtherDatabase(product, isInMemory));
+        } catch (SQLException | RuntimeException e) {
+            // The backend tries again, and reports the failure without its passwords.
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns a backend that is as private as the database. The application allows that by adding the embedded engine.
+     *
+     * @throws StartException if other instances may share the database, or the engine is missing
+     */
+    Backend substitute(@Nullable ClassLoader loader) {
+        String problem = "Quorate needs PostgreSQL, but its data source leads to " + product;
+        if (!isInMemory) {
+            throw new StartException(
+                    problem + ".",
+                    "Keep " + product + " for your data, and give Quorate another backend: a PostgreSQL data source"
+                            + " with @QuorateDataSource, ZooKeeper in quorate.uri, or a quorum of your instances in"
+                            + " quorate.member.addresses. For a test or a single instance, add"
+                            + " io.quorate:quorate-backend-embedded and set quorate.uri=embedded:",
+                    null);
+        }
+        if (!ClassUtils.isPresent(ENGINE, loader)) {
+            throw new StartException(
+                    problem + " in memory.",
+                    "For tests and local starts, add the dependency io.quorate:quorate-backend-embedded with the scope"
+                            + " that " + product + " has. Quorate then runs in memory whenever the database does."
+                            + " In production, set spring.datasource.url to your PostgreSQL.",
+                    null);
+        }
+        return Backends.create(BackendChoice.PRIVATE);
+    }
+}

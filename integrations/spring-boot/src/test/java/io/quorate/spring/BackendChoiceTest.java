@@ -1,0 +1,195 @@
+package io.quorate.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Quorate;
+import io.quorate.spi.Backend;
+import io.quorate.support.postgres.PostgresServer;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import javax.sql.DataSource;
+import org.h2.tools.Server;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.jdbc.DataSourceBuilder;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/** The backend that an application gets for its data sources, properties and environment variables. */
+@ExtendWith(OutputCaptureExtension.class)
+final class BackendChoiceTest {
+
+    @AutoClose
+    private static final PostgresServer SERVER = PostgresServer.start();
+
+    private static final String H2 = "jdbc:h2:mem:shop";
+
+    private final ApplicationContextRunner application =
+            new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(QuorateAutoConfiguration.class));
+
+    @Configuration(proxyBeanMethods = false)
+    static class Marked {
+        @Bean
+        @QuorateDataSource
+        DataSource coordination() {
+            return SERVER.dataSource();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class MarkedAndHidden {
+        @Bean(defaultCandidate = false)
+        @QuorateDataSource
+        DataSource coordination() {
+            return SERVER.dataSource();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wait", "lazily"})
+    void databaseInMemoryGetsAPrivateBackendAndAWarning(String start, CapturedOutput log) {
+        assertLocksOn("embedded:", on(H2).withPropertyValues("quorate.postgres.schema=a", "quorate.start=" + start));
+
+        assertThat(log).containsPattern("WARN.*private backend, chosen by the in-memory data source");
+    }
+
+    @Test
+    void databaseInMemoryNamesTheMissingDependency() {
+        assertFails(
+                on(H2).withClassLoader(new FilteredClassLoader("io.quorate.embedded")),
+                "add the dependency io.quorate:quorate-backend-embedded with the scope that H2 has");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wait", "lazily"})
+    void databaseThatOthersMayShareIsRefused(String start, @TempDir Path folder) throws SQLException {
+        Server server = Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
+        try {
+            for (String place : new String[] {"tcp://localhost:" + server.getPort() + "/mem:a", folder + "/shop"}) {
+                assertFails(
+                        on("jdbc:h2:" + place).withPropertyValues("quorate.start=" + start),
+                        "Keep H2 for your data, and give Quorate another backend");
+            }
+        } finally {
+            server.stop();
+        }
+    }
+
+    @Test
+    void postgresThatIsDownNeverBecomesAPrivateBackend() {
+        on("jdbc:postgresql://127.0.0.1:1/shop")
+                .withPropertyValues("quorate.start=lazily")
+                .run(context ->
+                        assertThat(context.getBean(Backend.class).address()).startsWith("postgresql:"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                com.zaxxer.hikari.HikariDataSource.class,
+                org.apache.tomcat.jdbc.pool.DataSource.class,
+                org.apache.commons.dbcp2.BasicDataSource.class
+            })
+    void eachPoolOfSpringBootServesAndIsLogged(Class<? extends DataSource> pool, CapturedOutput log) {
+        assertLocksOn(
+                "postgresql:",
+                application
+                        .withPropertyValues("quorate.namespace=/shop")
+                        .withBean(
+                                DataSource.class,
+                                () -> DataSourceBuilder.create()
+                                        .type(pool)
+                                        .url(SERVER.jdbcUrl() + "&sslpassword=secret")
+                                        .build(),
+                                bean -> bean.setDestroyMethodName("close")));
+
+        assertThat(log)
+                .containsPattern(
+                        "uses the backend postgresql://\\S+ with the namespace /shop, chosen by the data source")
+                .doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Marked.class, MarkedAndHidden.class})
+    void markedDataSourceComesBeforeThePrimaryOne(Class<?> marked) {
+        assertLocksOn(
+                "postgresql:",
+                application
+                        .withBean(
+                                DataSource.class, () -> new DriverManagerDataSource(H2), bean -> bean.setPrimary(true))
+                        .withUserConfiguration(marked));
+    }
+
+    @Test
+    void twoEqualDataSourcesNeedTheMark() {
+        assertFails(
+                on(H2).withBean("reports", DataSource.class, SERVER::dataSource),
+                "[orders, reports]. Mark exactly one of them with @QuorateDataSource");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"QUORATE_URI", "QUORATE_MEMBER_ADDRESSES", "QUORATE_MEMBER_CONFIG"})
+    void variableNeverConnectsATestToARealBackend(String variable) {
+        assertFails(
+                with(variable, "production", application.withPropertyValues("quorate.uri=embedded:")),
+                "Unset the variable");
+        assertFails(with(variable, "production", on(H2)), "Unset the variable");
+    }
+
+    @Test
+    void variableChoosesTheBackendOutsideOfATest(CapturedOutput log) {
+        ApplicationContextRunner production =
+                with("QUORATE_URI", SERVER.uri(), application.withPropertyValues("quorate.uri=embedded:"));
+
+        CompletableFuture.runAsync(() -> assertLocksOn("postgresql:", production), main -> new Thread(main).start())
+                .join();
+
+        assertThat(log).containsPattern("chosen by quorate.uri .*QUORATE_URI");
+    }
+
+    @Test
+    void variableOfTheCommandLineHasNoEffect() {
+        assertLocksOn("embedded:", with("QUORATE_CLI_URI", SERVER.uri(), on(H2)));
+    }
+
+    @Test
+    void testMayReplaceTheBackendAndKeepItsProperties() {
+        assertLocksOn(
+                "embedded:", application.withPropertyValues("quorate.uri=embedded:", "quorate.postgres.schema=a"));
+    }
+
+    private ApplicationContextRunner on(String url) {
+        return application.withBean("orders", DataSource.class, () -> new DriverManagerDataSource(url));
+    }
+
+    /** Sets an environment variable. It takes precedence over the properties, as it does over files. */
+    private static ApplicationContextRunner with(String variable, String value, ApplicationContextRunner application) {
+        return application.withInitializer(context -> context.getEnvironment()
+                .getPropertySources()
+                .addFirst(new SystemEnvironmentPropertySource("systemEnvironment", Map.of(variable, value))));
+    }
+
+    private static void assertLocksOn(String scheme, ApplicationContextRunner application) {
+        application.run(context -> {
+            assertThat(context.getBean(Backend.class).address()).startsWith(scheme);
+            context.getBean(Quorate.class).lock("a").acquire().close();
+        });
+    }
+
+    private static void assertFails(ApplicationContextRunner application, String message) {
+        application.run(context -> assertThat(context).getFailure().hasMessageContaining(message));
+    }
+}
