@@ -40,6 +40,7 @@ final class BreakerWorkload implements Workload {
     private final boolean serviceIsReliable;
 
     private final Set<String> failedInstances = new HashSet<>();
+    private final Set<String> sightings = new HashSet<>();
     private @Nullable String firstInstance;
     private boolean serviceIsUp = true;
 
@@ -115,6 +116,9 @@ final class BreakerWorkload implements Workload {
             boolean counts =
                     engine.areFaultsOver() && breaker.state() != CircuitBreaker.State.CLOSED && areAllConnected();
             callsUntilClosed = counts ? callsUntilClosed + 1 : 0;
+            if (counts) {
+                sightings.add(breaker.state() + " after the faults");
+            }
             if (callsUntilClosed > MAX_CALLS_UNTIL_CLOSED) {
                 engine.violated("ClosesInTime", client.name() + " does not close: " + breaker.view());
             }
@@ -242,6 +246,11 @@ final class BreakerWorkload implements Workload {
 
     private static boolean isWell(CircuitBreaker.View view) {
         return view.state() == CircuitBreaker.State.CLOSED && view.authority() == CircuitBreaker.Authority.CLUSTER;
+    }
+
+    @Override
+    public Set<String> sightings() {
+        return sightings;
     }
 
     @Override

@@ -26,7 +26,8 @@ class RecipeSimulationTest {
     /** Only one of eleven schedules has a configuration, so the test above runs too few of them. */
     @Test
     void publishersOfAConfigurationLoseNoChange() {
-        Set<String> missing = new HashSet<>(List.of(
+        runUntilSighted(
+                "Config",
                 "PUBLISH CONFIRMED",
                 "PUBLISH CANCELLED",
                 "PUBLISH FAILED",
@@ -36,10 +37,20 @@ class RecipeSimulationTest {
                 "WITHDRAW CONFIRMED",
                 "ROLLOUT CONFIRMED",
                 "ROLLOUT CANCELLED",
-                "harmful ROLLOUT WITHDRAWN"));
+                "harmful ROLLOUT WITHDRAWN");
+    }
+
+    /** The check of progress needs a schedule whose faults end while the breaker is open. */
+    @Test
+    void breakerClosesAfterTheFaults() {
+        runUntilSighted("Breaker", "OPEN after the faults", "HALF_OPEN after the faults");
+    }
+
+    private static void runUntilSighted(String workload, String... situations) {
+        Set<String> missing = new HashSet<>(List.of(situations));
         Seeds.until(missing::isEmpty, 440).forEach(seed -> {
             RecipeRun run = new RecipeRun(seed);
-            if (run.hasWorkload("Config")) {
+            if (run.hasWorkload(workload)) {
                 assertThat(run.run(RecipeRun.EVENTS).failure())
                         .as("seed %s", seed)
                         .isNull();
