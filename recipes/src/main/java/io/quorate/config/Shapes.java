@@ -97,7 +97,10 @@ final class Shapes {
             constructor.setAccessible(true);
             return constructor;
         } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("a record has a canonical constructor, but " + type.getName(), e);
+            throw new IllegalStateException(
+                    "the native image lacks the constructor of " + type.getName()
+                            + "; register the record for reflection, in Spring with @RegisterReflectionForBinding",
+                    e);
         } catch (InaccessibleObjectException e) {
             throw new IllegalArgumentException(
                     type.getName() + " cannot be made from outside of its module: add 'opens " + type.getPackageName()

@@ -172,6 +172,13 @@ public abstract class ArchitectureContract {
     }
 
     @Test
+    void nativeImageMetadataIsComplete() throws URISyntaxException, IOException {
+        assertThat(NativeImageMetadata.problems(location(), mainClasses))
+                .as("changes below src/main/resources/META-INF/native-image/io.quorate/ARTIFACT")
+                .isEmpty();
+    }
+
+    @Test
     void everyPackageIsNullMarked() {
         Set<String> unmarked = new TreeSet<>();
         for (JavaClass type : mainClasses) {
