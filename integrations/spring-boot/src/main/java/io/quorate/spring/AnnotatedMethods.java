@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.leader.Candidate;
 import io.quorate.recipe.RecipeKeys;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,6 +25,7 @@ import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.core.MethodIntrospector;
@@ -128,6 +130,31 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
                                 (Method method) -> MethodRules.isGuarded(method)
                                         || MethodRules.has(method, ClusterScheduled.class))
                         : Set.of());
+    }
+
+    /** Returns the annotated methods of a class, or none if its methods cannot be loaded. */
+    Set<Method> ofLoadable(Class<?> type) {
+        try {
+            return of(type);
+        } catch (IllegalStateException missingClass) {
+            // A lazy bean that is never used may refer to a library that the application does not have.
+            return Set.of();
+        }
+    }
+
+    /** Generates the class of the proxy during Spring's AOT processing, because a native image cannot do so. */
+    @Override
+    public Class<?> determineBeanType(Class<?> type, String beanName) {
+        if (Advised.class.isAssignableFrom(type)
+                || Modifier.isFinal(type.getModifiers())
+                || type.isSealed()
+                || ofLoadable(ClassUtils.getUserClass(type)).stream().noneMatch(MethodRules::isGuarded)) {
+            return type;
+        }
+        ProxyFactory factory = new ProxyFactory(ClassUtils.getAllInterfacesForClass(type));
+        factory.setTargetClass(type);
+        factory.setProxyTargetClass(true);
+        return factory.getProxyClass(type.getClassLoader());
     }
 
     /** An early proxy would not be enough: Spring would give the bean itself to schedulers and message listeners. */
@@ -284,6 +311,17 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
         ProxyFactory factory = new ProxyFactory(bean);
         factory.setProxyTargetClass(true);
         factory.addAdvisors(advisors);
-        return factory.getProxy(bean.getClass().getClassLoader());
+        try {
+            return factory.getProxy(bean.getClass().getClassLoader());
+        } catch (RuntimeException e) {
+            if (!AotDetector.useGeneratedArtifacts()) {
+                throw e;
+            }
+            throw new StartException(
+                    "The build has no proxy for the @Locked or @LeaderOnly methods of "
+                            + bean.getClass().getName() + ".",
+                    "Declare this class as the return type of its @Bean method, and build the application again.",
+                    e);
+        }
     }
 }

@@ -15,6 +15,8 @@ import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.NativeDetector;
+import org.springframework.expression.EvaluationException;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ParserContext;
 import org.springframework.expression.common.CompositeStringExpression;
@@ -116,7 +118,7 @@ final class LockName {
         variables.forEach((name, index) -> context.setVariable(name, arguments[index]));
         StringBuilder name = new StringBuilder();
         for (Expression part : parts) {
-            Object value = part.getValue(context);
+            Object value = evaluate(part, context);
             if (value == null || hasNoText(value)) {
                 throw new IllegalArgumentException(printable(part.getExpressionString() + " in the lock name of "
                         + method
@@ -128,17 +130,38 @@ final class LockName {
         return name.toString();
     }
 
+    private @Nullable Object evaluate(Expression part, StandardEvaluationContext context) {
+        try {
+            return part.getValue(context);
+        } catch (EvaluationException e) {
+            if (!NativeDetector.inNativeImage()) {
+                throw e;
+            }
+            throw new IllegalArgumentException(
+                    printable(part.getExpressionString() + " in the lock name of " + method
+                            + " failed; if the native image lacks a member, add @RegisterReflection for its class"),
+                    e);
+        }
+    }
+
     /** Returns whether the text of a value, or of a part of it, depends on the object's identity. */
     private static boolean hasNoText(@Nullable Object value) {
         if (value instanceof Collection<?> parts) {
             return parts.stream().anyMatch(LockName::hasNoText);
         }
         return value != null
-                && (ClassUtils.getMethod(value.getClass(), "toString").getDeclaringClass() == Object.class
+                && (hasDefaultText(value)
                         || (value instanceof Record
                                 && componentsOf(value)
                                         .anyMatch(part -> hasNoText(part)
                                                 && value.toString().contains(part.toString()))));
+    }
+
+    /** Recognizes the result of {@link Object#toString()} without reflection, which a native image may not allow. */
+    private static boolean hasDefaultText(Object value) {
+        String text = String.valueOf(value.toString());
+        String prefix = value.getClass().getName() + "@";
+        return text.startsWith(prefix) && text.equals(prefix + Integer.toHexString(value.hashCode()));
     }
 
     private static Stream<Object> componentsOf(Object record) {

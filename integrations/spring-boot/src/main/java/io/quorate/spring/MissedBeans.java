@@ -49,17 +49,8 @@ final class MissedBeans implements BeanFactoryPostProcessor, SmartInitializingSi
                     && !methods.hasProcessed(name)
                     && !ScopedObject.class.isAssignableFrom(type)) {
                 Class<?> declared = ClassUtils.getUserClass(type);
-                annotated(methods, declared).forEach(method -> check(beans, methods, name, declared, method));
+                methods.ofLoadable(declared).forEach(method -> check(beans, methods, name, declared, method));
             }
-        }
-    }
-
-    private static Set<Method> annotated(AnnotatedMethods methods, Class<?> type) {
-        try {
-            return methods.of(type);
-        } catch (IllegalStateException missingClass) {
-            // A lazy bean that is never used may refer to a library that the application does not have.
-            return Set.of();
         }
     }
 

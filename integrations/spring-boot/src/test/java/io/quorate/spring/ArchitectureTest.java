@@ -28,6 +28,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.quorate.internal",
                 "io.quorate.spring..",
                 "jakarta.validation",
+                "javax.lang.model.element",
                 "javax.sql",
                 "org.aopalliance..",
                 "org.jspecify.annotations",
