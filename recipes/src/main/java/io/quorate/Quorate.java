@@ -260,9 +260,10 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      *
      * @param name one or more key segments, such as {@code shop/orders}
      * @param type the record that the keys are {@linkplain io.quorate.config.ConfigCodec#ofRecord decoded} to
+     * @throws IllegalArgumentException if the type is no such record; a Kotlin data class needs a codec for Jackson
      * @throws SessionClosedException if this client is closed
      */
-    public <T extends Record> ConfigWatcher<T> watchConfig(String name, Class<T> type) {
+    public <T> ConfigWatcher<T> watchConfig(String name, Class<T> type) {
         return ConfigWatcher.builder(name, type).start(this);
     }
 

@@ -85,10 +85,10 @@ public interface ConfigCodec<T> {
      * reports a key without a component; {@link #decode(ConfigEntries)} refuses it. An exception of the record's
      * constructor is an error at its path. All errors are reported at once.
      *
-     * @throws IllegalArgumentException if a component has a type that cannot be decoded, or if the package of the
-     *     record is not open to {@code io.quorate.recipes}
+     * @throws IllegalArgumentException if the type is no record, if a component has a type that cannot be decoded, or
+     *     if the package of the record is not open to {@code io.quorate.recipes}
      */
-    static <T extends Record> ConfigCodec<T> ofRecord(Class<T> type) {
+    static <T> ConfigCodec<T> ofRecord(Class<T> type) {
         return RecordCodec.of(type);
     }
 

@@ -50,7 +50,7 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
      * Returns a builder of a watcher that decodes a {@linkplain ConfigCodec#ofRecord record}. See
      * {@link #builder(String, ConfigCodec)}.
      */
-    static <T extends Record> Builder<T> builder(String name, Class<T> type) {
+    static <T> Builder<T> builder(String name, Class<T> type) {
         return builder(name, ConfigCodec.ofRecord(type));
     }
 

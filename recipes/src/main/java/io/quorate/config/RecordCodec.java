@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes a record from one entry for each component. */
-final class RecordCodec<T extends Record> implements ConfigCodec<T> {
+final class RecordCodec<T> implements ConfigCodec<T> {
 
     private final Class<T> type;
     private final Shape shape;
@@ -21,7 +21,7 @@ final class RecordCodec<T extends Record> implements ConfigCodec<T> {
      *
      * @throws IllegalArgumentException if it has a component that cannot be decoded
      */
-    static <T extends Record> RecordCodec<T> of(Class<T> type) {
+    static <T> RecordCodec<T> of(Class<T> type) {
         return new RecordCodec<>(type, Shapes.of(type));
     }
 

@@ -46,11 +46,23 @@ final class Shapes {
      *
      * @throws IllegalArgumentException naming the component that cannot be decoded
      */
-    static Shape of(Class<? extends Record> type) {
+    static Shape of(Class<?> type) {
         return new Shapes().ofRecord(type);
     }
 
+    /** Kotlin keeps the defaults of a {@code @JvmRecord} in a further constructor, which this codec would ignore. */
+    private static boolean hasKotlinDefaults(Class<?> type) {
+        return Stream.of(type.getDeclaredConstructors())
+                .flatMap(constructor -> Stream.of(constructor.getParameterTypes()))
+                .anyMatch(parameter -> parameter.getName().equals("kotlin.jvm.internal.DefaultConstructorMarker"));
+    }
+
     private Shape ofRecord(Class<?> type) {
+        if (!type.isRecord() || hasKotlinDefaults(type)) {
+            throw new IllegalArgumentException(type.getName() + " is no Java record; publish a JSON or YAML document,"
+                    + " and read it with ConfigWatcher.builder(name, JacksonCodec.of(mapper, type)) or Jackson3Codec."
+                    + " For a Kotlin data class, the mapper is jacksonObjectMapper() of jackson-module-kotlin");
+        }
         if (enclosing.contains(type)) {
             throw new IllegalArgumentException(type.getName() + " contains itself, which entries cannot express");
         }

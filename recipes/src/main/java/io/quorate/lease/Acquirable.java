@@ -1,11 +1,15 @@
 package io.quorate.lease;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.BackendUnavailableException;
+import io.quorate.OwnershipLostException;
 import io.quorate.TimeoutExceededException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -69,33 +73,68 @@ public interface Acquirable<L extends LockLease> {
     }
 
     /**
-     * Acquires a lease, runs the task on this thread, and releases it, whether the task returns or throws.
+     * Acquires a lease, runs the task on this thread, and releases it, whether the task returns or throws. The loss of
+     * the lease interrupts the task; this method clears that interrupt.
      *
      * @param atMost how long to wait, as for {@link #acquire(Duration)}
-     * @param task gets the lease, for its token and its guard
-     * @throws InterruptedException if the thread is interrupted while it waits; the task has not begun then
+     * @param task gets the lease, for its token and its guard. If it downgrades the lease, it must close the new one
+     * @throws InterruptedException if the thread is interrupted while it waits, or if the task throws it
      * @throws TimeoutExceededException if the time is over; the task has not begun then
+     * @throws OwnershipLostException if the lease was lost before the task ended; the task may have had its effects
      * @throws BackendUnavailableException if no session could be opened
      */
-    default void run(Duration atMost, Consumer<? super L> task) throws InterruptedException {
-        try (L lease = acquire(atMost)) {
-            task.accept(lease);
-        }
+    default void run(Duration atMost, Action<? super L> task) throws InterruptedException {
+        requireNonNull(task, "task");
+        call(atMost, lease -> {
+            task.run(lease);
+            return true;
+        });
+    }
+
+    /** Runs a task as {@link #run(Duration, Action)} does, and waits for the lease as long as it takes. */
+    default void run(Action<? super L> task) throws InterruptedException {
+        // Without this method, "lock.run { }" in Kotlin would call the standard library and take no lock.
+        run(ChronoUnit.FOREVER.getDuration(), task);
     }
 
     /** Acquires a lease, calls the task, and releases it, as {@link #run} does. Returns the result of the task. */
-    default <T extends @Nullable Object> T call(Duration atMost, Function<? super L, T> task)
+    default <T extends @Nullable Object> T call(Duration atMost, Computation<? super L, T> task)
             throws InterruptedException {
+        requireNonNull(task, "task");
         try (L lease = acquire(atMost)) {
-            return task.apply(lease);
+            return new BlockingRun().call(lease, task);
         }
+    }
+
+    /**
+     * Acquires a lease without blocking, begins the task, and releases the lease when the task's stage has completed.
+     * The callback executor calls the task and completes the future.
+     *
+     * <p>To give up, complete this very future by other means, such as {@code cancel} or {@code orTimeout}. A task that
+     * has not begun then never does. A stage with a {@code cancel} method of its own, such as that of Reactor's
+     * {@code toFuture()}, is cancelled. Cancelling a plain {@link CompletableFuture} would not stop its work, so it
+     * keeps the lease until it completes. The loss of the lease cancels any stage.
+     *
+     * @param atMost how long to wait for the lease, as for {@link #acquire(Duration)}
+     * @return the outcome of the task, or a failure as {@link #run} throws it. After the task, it waits up to a second
+     *     for the backend to confirm the release
+     */
+    <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            Duration atMost, Function<? super L, ? extends CompletionStage<T>> task);
+
+    /** Runs a task as {@link #runAsync(Duration, Function)} does, and waits for the lease as long as it takes. */
+    default <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            Function<? super L, ? extends CompletionStage<T>> task) {
+        return runAsync(ChronoUnit.FOREVER.getDuration(), task);
     }
 
     /**
      * Acquires a lease without blocking. The future completes on the callback executor of the client.
      *
      * <p>To give up, complete this very future by other means, such as {@code cancel} or {@code orTimeout}. Nothing of
-     * the attempt remains then. A future that is derived from it does not have this effect.
+     * the attempt remains then. A future that is derived from it does not have this effect. If {@code cancel} returns
+     * false, the grant came first, and the caller must close it. Reactor and coroutines drop such a lease, so use
+     * {@link #runAsync} with them.
      */
     CompletableFuture<L> acquireAsync();
 
@@ -104,4 +143,29 @@ public interface Acquirable<L extends LockLease> {
      * {@link #acquireAsync()}.
      */
     CompletableFuture<Optional<L>> tryAcquireAsync();
+
+    /**
+     * The task of {@link Acquirable#run}.
+     *
+     * @param <L> the lease
+     */
+    @FunctionalInterface
+    interface Action<L> {
+
+        /** Does the work under a lease. */
+        void run(L lease) throws InterruptedException;
+    }
+
+    /**
+     * The task of {@link Acquirable#call}.
+     *
+     * @param <L> the lease
+     * @param <T> the result
+     */
+    @FunctionalInterface
+    interface Computation<L, T extends @Nullable Object> {
+
+        /** Computes the result under a lease. */
+        T call(L lease) throws InterruptedException;
+    }
 }

@@ -44,7 +44,7 @@ final class Acquisition<T> {
     private final Executor completion;
     private final Observer observer;
     private final Function<Optional<List<Ownership>>, T> toResult;
-    private final CompletableFuture<T> result = new CompletableFuture<>();
+    private final CompletableFuture<T> result = new Result();
     private volatile @Nullable Round round;
     private volatile boolean queued;
 
@@ -320,6 +320,32 @@ final class Acquisition<T> {
     }
 
     // ---- delivering the result
+
+    /**
+     * Reports a grant that its receiver has probably dropped. It cannot release it: callers also cancel a future whose
+     * lease they use. Reactor cancels with {@code true}; the recipes, which close a late grant, pass {@code false}.
+     */
+    private final class Result extends CompletableFuture<T> {
+
+        @Override
+        public boolean cancel(boolean mayInterruptIfRunning) {
+            boolean isCancelled = super.cancel(mayInterruptIfRunning);
+            Round granted = round;
+            if (!isCancelled && mayInterruptIfRunning && granted != null && granted.held.get()) {
+                var unused = context.schedule(context.operationTimeout(), () -> warnIfHeld(granted));
+            }
+            return isCancelled;
+        }
+
+        private void warnIfHeld(Round granted) {
+            if (granted.held.get()) {
+                log.warn(
+                        "This client still holds {}, whose future was cancelled after the grant. If a timeout"
+                                + " dropped the lease, evict it, and use runAsync instead of acquireAsync",
+                        spec.description());
+            }
+        }
+    }
 
     /**
      * Completes the result with a grant, or releases the grant: one that cannot be delivered would keep all others

@@ -3,14 +3,19 @@ package io.quorate.lease;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.QuorateException;
+import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
+import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Implements the blocking and asynchronous forms of acquiring. Each call begins one {@link Acquisition}. */
 final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
@@ -36,6 +41,11 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
     public L acquire(Duration atMost) throws InterruptedException {
         requireNonNull(atMost, "atMost");
         context.ensureNotInEventLoop();
+        ensureTimeToTry(atMost);
+        return within(atMost, waiting(Runnable::run), "acquiring ");
+    }
+
+    private void ensureTimeToTry(Duration atMost) {
         if (atMost.isZero() || atMost.isNegative()) {
             context.ensureNotClosed();
             throw new TimeoutExceededException(
@@ -43,7 +53,6 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
                     atMost,
                     "there was no time to try; tryAcquire() does not queue up");
         }
-        return within(atMost, waiting(Runnable::run), "acquiring ");
     }
 
     @Override
@@ -59,6 +68,37 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
     @Override
     public CompletableFuture<Optional<L>> tryAcquireAsync() {
         return trying(context.callbackExecutor()::executeNow).begin();
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            Duration atMost, Function<? super L, ? extends CompletionStage<T>> task) {
+        requireNonNull(atMost, "atMost");
+        requireNonNull(task, "task");
+        try {
+            ensureTimeToTry(atMost);
+        } catch (QuorateException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Acquisition<L> acquisition = waiting(Runnable::run);
+        // The timer comes first: if it cannot be set, no ticket exists yet.
+        CompletableFuture<String> timeout = new CompletableFuture<>();
+        Subscription timer = context.schedule(atMost, () -> timeout.complete(acquisition.whyNotYet()));
+        CompletableFuture<L> grant = acquisition.begin();
+        timeout.thenAccept(why -> grant.completeExceptionally(
+                new TimeoutExceededException("acquiring " + spec.description(), atMost, why)));
+        result.whenComplete((value, failure) -> grant.cancel(false));
+        grant.whenComplete((lease, failure) -> {
+            timer.close();
+            if (failure == null) {
+                new AsyncRun<>(context, lease, lease::closeAsync, result).start(() -> task.apply(lease));
+            } else {
+                CallbackExecutor.complete(
+                        context.callbackExecutor()::executeNow, () -> result.completeExceptionally(failure));
+            }
+        });
+        return result;
     }
 
     private <T> T within(Duration atMost, Acquisition<T> acquisition, String verb) throws InterruptedException {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -150,6 +151,12 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
     @Override
     public final CompletableFuture<Optional<LockLease>> tryAcquireAsync() {
         return acquirable.tryAcquireAsync();
+    }
+
+    @Override
+    public final <T extends @Nullable Object> CompletableFuture<T> runAsync(
+            Duration atMost, Function<? super LockLease, ? extends CompletionStage<T>> task) {
+        return acquirable.runAsync(atMost, task);
     }
 
     /**

@@ -33,6 +33,19 @@ final class Documents {
         return entries.asMap().values().iterator().next();
     }
 
+    /** Refuses a Kotlin class if Jackson would skip its {@code init} blocks and put null into any of its properties. */
+    static void requireKotlinModule(Class<?> type, Collection<?> introspectors) {
+        boolean isKotlin = Arrays.stream(type.getAnnotations())
+                .anyMatch(each -> each.annotationType().getName().equals("kotlin.Metadata"));
+        if (isKotlin
+                && !type.isEnum()
+                && introspectors.stream()
+                        .noneMatch(each -> each.getClass().getName().contains(".module.kotlin."))) {
+            throw new IllegalArgumentException(type.getName() + " is a Kotlin class, but the mapper knows neither its"
+                    + " defaults nor its nullable types; add jackson-module-kotlin, and pass jacksonObjectMapper()");
+        }
+    }
+
     /** Describes an error of the parser without its message, which may repeat a value. */
     static String syntaxError(Throwable error) {
         return String.valueOf(error.getMessage()).startsWith("Duplicate ") ? "a key occurs twice" : "malformed";

@@ -38,6 +38,8 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
     private final ObjectWriter writer;
 
     private Jackson3Codec(Class<T> type, ObjectReader valueReader, ObjectWriter writer) {
+        Documents.requireKotlinModule(
+                type, valueReader.getConfig().getAnnotationIntrospector().allIntrospectors());
         this.type = type;
         this.reader = valueReader
                 .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
@@ -46,7 +48,11 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
         this.writer = writer;
     }
 
-    /** Returns a codec of a type. */
+    /**
+     * Returns a codec of a type.
+     *
+     * @throws IllegalArgumentException if it is a Kotlin class, and the mapper lacks Jackson's module for Kotlin
+     */
     @SuppressWarnings("exports") // A caller that has a mapper reads its module.
     public static <T> Jackson3Codec<T> of(ObjectMapper mapper, Class<T> type) {
         return new Jackson3Codec<>(

@@ -46,6 +46,8 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
     private final ObjectWriter writer;
 
     private JacksonCodec(Class<T> type, ObjectReader valueReader, ObjectWriter writer) {
+        Documents.requireKotlinModule(
+                type, valueReader.getConfig().getAnnotationIntrospector().allIntrospectors());
         this.type = type;
         this.reader = valueReader
                 .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
@@ -54,7 +56,11 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
         this.writer = writer;
     }
 
-    /** Returns a codec of a type. Later changes of the mapper have no effect. */
+    /**
+     * Returns a codec of a type. Later changes of the mapper have no effect.
+     *
+     * @throws IllegalArgumentException if it is a Kotlin class, and the mapper lacks Jackson's module for Kotlin
+     */
     @SuppressWarnings("exports") // A caller that has a mapper reads its module.
     public static <T> JacksonCodec<T> of(ObjectMapper mapper, Class<T> type) {
         return new JacksonCodec<>(

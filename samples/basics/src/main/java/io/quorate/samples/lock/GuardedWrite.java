@@ -4,7 +4,6 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.lease.LockLease;
 import java.time.Duration;
 
 /** Packs an order under a lock. */
@@ -12,14 +11,15 @@ public final class GuardedWrite {
 
     public static void main(String[] args) throws InterruptedException {
         String uri = args.length == 0 ? "embedded:" : args[0];
-        try (Quorate quorate = Quorate.open(uri);
-                LockLease lease = quorate.lock("orders/42").acquire(Duration.ofSeconds(5))) {
-            // The backend refuses this write if another client holds the lock by then.
-            quorate.commit(Commit.builder()
-                    .guard(lease.guard())
-                    .createOwned(Key.of("/shipping/42"), Bytes.utf8("packed"))
-                    .build());
-            System.out.println("Packed order 42 under token " + lease.token());
+        try (Quorate quorate = Quorate.open(uri)) {
+            quorate.lock("orders/42").run(Duration.ofSeconds(5), lease -> {
+                // The backend refuses this write if another client holds the lock by then.
+                quorate.commit(Commit.builder()
+                        .guard(lease.guard())
+                        .createOwned(Key.of("/shipping/42"), Bytes.utf8("packed"))
+                        .build());
+                System.out.println("Packed order 42 under token " + lease.token());
+            });
         }
     }
 }

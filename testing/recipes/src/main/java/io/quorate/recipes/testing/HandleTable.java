@@ -275,11 +275,14 @@ final class HandleTable {
 
     private static <T extends Acquirable<?>> Handle<T> lock(
             String name, Class<? super T> type, Function<Quorate, T> lock) {
-        return new Handle<T>(name, type, setup -> lock.apply(setup.client())).timesOut((own, setup) -> {
-            setup.await(lock.apply(setup.other()).acquireAsync());
-            assertThat(own.tryAcquire(BRIEFLY)).isEmpty();
-            own.acquire(BRIEFLY);
-        });
+        return new Handle<T>(name, type, setup -> lock.apply(setup.client()))
+                .timesOut((own, setup) -> {
+                    setup.await(lock.apply(setup.other()).acquireAsync());
+                    assertThat(own.tryAcquire(BRIEFLY)).isEmpty();
+                    own.acquire(BRIEFLY);
+                })
+                .timesOut((own, setup) -> own.run(BRIEFLY, lease -> {}))
+                .timesOut((own, setup) -> setup.await(own.runAsync(BRIEFLY, CompletableFuture::completedFuture)));
     }
 
     private static <T extends Lease> Handle<T> lease(Class<T> type, Function<Setup, T> create) {

@@ -1,0 +1,160 @@
+package io.quorate.lease;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.ForAuthors;
+import io.quorate.OwnershipLostException;
+import io.quorate.Subscription;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.CallbackExecutor;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Runs one asynchronous task under a granted lease, and owns the release. It behaves as {@link Acquirable#runAsync}
+ * describes, for any kind of lease. Safe for use by many threads.
+ *
+ * @param <T> the result of the task
+ */
+@ForAuthors
+public final class AsyncRun<T extends @Nullable Object> {
+
+    private static final Logger log = EscapingLogger.of(AsyncRun.class);
+
+    /** How long the result waits for the release, so that the caller's next request finds the lock free. */
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(1);
+
+    private final RecipeContext context;
+    private final Lease lease;
+    private final Supplier<CompletableFuture<Void>> release;
+    private final CompletableFuture<T> result;
+
+    /** Incomplete during a call of {@code cancel}, which may complete the stage before it stops the work. */
+    private volatile CompletableFuture<Boolean> cancellation = CompletableFuture.completedFuture(true);
+
+    /**
+     * Creates a run; {@link #start} begins it.
+     *
+     * @param release called exactly once, on any thread, when the task has ended or will never begin
+     * @param result receives the outcome. Complete it by other means to give up
+     */
+    public AsyncRun(
+            RecipeContext context,
+            Lease lease,
+            Supplier<CompletableFuture<Void>> release,
+            CompletableFuture<T> result) {
+        this.context = requireNonNull(context, "context");
+        this.lease = requireNonNull(lease, "lease");
+        this.release = requireNonNull(release, "release");
+        this.result = requireNonNull(result, "result");
+    }
+
+    /** Begins the task on the callback executor. Call it once. */
+    public void start(Supplier<? extends CompletionStage<T>> task) {
+        CallbackExecutor.deliver(
+                context.callbackExecutor()::executeNow, lease, () -> begin(task), refusal -> end(null, refusal));
+    }
+
+    private void begin(Supplier<? extends CompletionStage<T>> task) {
+        if (result.isDone()) {
+            var unused = release.get();
+            return;
+        }
+        CompletionStage<T> stage;
+        try {
+            lease.ensureHeld();
+            stage = requireNonNull(task.get(), "the task returned null instead of a stage");
+        } catch (Throwable e) {
+            end(null, e);
+            return;
+        }
+        CompletableFuture<Subscription> loss = new CompletableFuture<>();
+        stage.whenComplete((value, failure) -> {
+            loss.thenAccept(Subscription::close);
+            cancellation.thenRun(() -> end(value, failure == null ? null : Failures.cause(failure)));
+        });
+        loss.complete(lease.onLost(cause -> failIfLost(stage)));
+        // A client that was closed during the call of the task runs no more callbacks.
+        failIfLost(stage);
+        result.whenComplete((value, failure) -> {
+            cancellation = new CompletableFuture<>();
+            stop(stage, lease);
+            cancellation.complete(true);
+        });
+    }
+
+    private void failIfLost(CompletionStage<T> stage) {
+        OwnershipLostException lost = lossOf(lease, null);
+        if (lost != null) {
+            stop(stage, lease);
+            result.completeExceptionally(lost);
+        }
+    }
+
+    private void end(@Nullable T value, @Nullable Throwable failure) {
+        Throwable lost = lossOf(lease, failure);
+        boolean isConnected = lease.state() == Lease.State.HELD;
+        CompletableFuture<Void> released = release.get().copy();
+        released.whenComplete((done, never) -> CallbackExecutor.complete(
+                context.callbackExecutor()::executeNow, () -> complete(value, lost == null ? failure : lost)));
+        if (isConnected && !released.isDone()) {
+            Subscription timer = context.schedule(RELEASE_TIMEOUT, () -> released.complete(null));
+            released.thenRun(timer::close);
+        } else {
+            released.complete(null);
+        }
+    }
+
+    private void complete(@Nullable T value, @Nullable Throwable failure) {
+        if (failure == null) {
+            result.complete(value);
+        } else {
+            result.completeExceptionally(failure);
+        }
+    }
+
+    /**
+     * Cancels a stage if that stops its work, or if its lease has ended. A plain {@link CompletableFuture} would only
+     * appear to have ended, and the next holder would work beside it. Never throws.
+     */
+    public static void stop(CompletionStage<?> stage, Lease lease) {
+        try {
+            if (stage instanceof Future<?> future && !future.isDone() && (!lease.isHeld() || hasOwnCancel(future))) {
+                future.cancel(true);
+            }
+        } catch (Throwable e) {
+            log.debug("The task under {} cannot be cancelled, and runs to its end", lease, e);
+        }
+    }
+
+    private static boolean hasOwnCancel(Future<?> future) {
+        try {
+            return future.getClass().getMethod("cancel", boolean.class).getDeclaringClass() != CompletableFuture.class;
+        } catch (NoSuchMethodException | LinkageError e) {
+            // A native image may hide the method.
+            return future.getClass() != CompletableFuture.class;
+        }
+    }
+
+    /** Returns the exception for a lost lease, with the task's failure as a suppressed one. A release is no loss. */
+    static @Nullable OwnershipLostException lossOf(Lease lease, @Nullable Throwable failure) {
+        try {
+            if (lease.state() == Lease.State.LOST) {
+                lease.ensureHeld();
+            }
+            return null;
+        } catch (OwnershipLostException lost) {
+            if (failure != null) {
+                lost.addSuppressed(failure);
+            }
+            return lost;
+        }
+    }
+}

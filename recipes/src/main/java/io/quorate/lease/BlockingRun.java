@@ -1,0 +1,66 @@
+package io.quorate.lease;
+
+import io.quorate.OwnershipLostException;
+import io.quorate.Subscription;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one task on the calling thread, and interrupts it if its lease is lost. No later code sees that interrupt. */
+final class BlockingRun {
+
+    private final Thread thread = Thread.currentThread();
+    private final ReentrantLock lock = new ReentrantLock();
+    private boolean isOver;
+    private boolean hasInterrupted;
+
+    <L extends Lease, T extends @Nullable Object> T call(L lease, Acquirable.Computation<? super L, T> task)
+            throws InterruptedException {
+        Subscription loss = lease.onLost(cause -> interrupt());
+        try {
+            T value;
+            try {
+                value = task.call(lease);
+            } catch (Exception e) {
+                // An interrupted task may end with any exception.
+                ensureNotLost(lease, e);
+                throw e;
+            }
+            ensureNotLost(lease, null);
+            return value;
+        } finally {
+            loss.close();
+            leave();
+        }
+    }
+
+    private static void ensureNotLost(Lease lease, @Nullable Exception failure) {
+        OwnershipLostException lost = AsyncRun.lossOf(lease, failure);
+        if (lost != null) {
+            throw lost;
+        }
+    }
+
+    private void interrupt() {
+        lock.lock();
+        try {
+            if (!isOver && !thread.isInterrupted()) {
+                hasInterrupted = true;
+                thread.interrupt();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void leave() {
+        lock.lock();
+        try {
+            isOver = true;
+            if (hasInterrupted) {
+                Thread.interrupted();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package io.quorate.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.OwnershipLostException;
+import io.quorate.Quorate;
+import io.quorate.lock.DistributedLock;
+import io.quorate.recipe.ModelClients;
+import io.quorate.spi.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The forms of acquiring that own the release. */
+final class RunTest extends ModelClients {
+
+    private static final String NAME = "orders";
+
+    /** A stage whose cancellation completes it first and stops its work then, as Reactor's does. */
+    private static final class Stoppable extends CompletableFuture<String> {
+        private final Runnable stop;
+
+        Stoppable(Runnable stop) {
+            this.stop = stop;
+        }
+
+        @Override
+        public boolean cancel(boolean interrupt) {
+            boolean isCancelled = super.cancel(interrupt);
+            stop.run();
+            return isCancelled;
+        }
+    }
+
+    private static Acquirable<?> lock(Quorate client, String kind) {
+        return switch (kind) {
+            case "semaphore" -> client.semaphore(NAME);
+            case "write" -> client.readWriteLock(NAME).writeLock();
+            case "read" -> client.readWriteLock(NAME).readLock();
+            case "multi" -> client.multiLock(List.of(NAME, "other"));
+            default -> client.lock(NAME);
+        };
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lock,lock", "semaphore,semaphore", "write,read", "read,write", "multi,multi"})
+    void givingUpAtAnyStepLeavesNothingHeld(String kind, String rivalKind) {
+        Acquirable<?> lock = lock(open("a"), kind);
+        Acquirable<?> rival = lock(open("b"), rivalKind);
+        for (Consumer<CompletableFuture<String>> giveUp : List.<Consumer<CompletableFuture<String>>>of(
+                run -> run.cancel(true),
+                run -> run.completeExceptionally(new TimeoutException()),
+                run -> run.complete("default"))) {
+            int step = 0;
+            while (giveUpAt(step, lock, rival, giveUp)) {
+                step++;
+            }
+            assertThat(step).isGreaterThan(5);
+        }
+    }
+
+    /** Returns false if the run has ended before that step. */
+    private boolean giveUpAt(
+            int step, Acquirable<?> lock, Acquirable<?> rival, Consumer<CompletableFuture<String>> giveUp) {
+        LockLease ahead = await(rival.acquireAsync());
+        time().after(Duration.ofMillis(5), ahead::closeAsync);
+        List<Lease> begun = new ArrayList<>();
+        List<Boolean> heldAtEnd = new ArrayList<>();
+        CompletableFuture<String> run = lock.runAsync(MINUTE, lease -> {
+            begun.add(lease);
+            return CompletableFuture.supplyAsync(
+                    () -> "done",
+                    rest -> time().after(Duration.ofMillis(5), () -> {
+                        heldAtEnd.add(lease.isHeld());
+                        rest.run();
+                    }));
+        });
+        AtomicInteger steps = new AtomicInteger();
+        time().runUntil(() -> steps.getAndIncrement() >= step || run.isDone());
+        boolean wasRunning = !run.isDone();
+        int begunBefore = begun.size();
+
+        giveUp.accept(run);
+        settle();
+
+        assertThat(heldAtEnd).as("step %d", step).hasSize(begunBefore).doesNotContain(false);
+        await(await(rival.tryAcquireAsync()).orElseThrow().closeAsync());
+        return wasRunning;
+    }
+
+    @Test
+    void stoppableStageIsStoppedBeforeTheRelease() throws InterruptedException {
+        DistributedLock lock = open("a").lock(NAME);
+        List<Boolean> held = new ArrayList<>();
+        CompletableFuture<String> run = lock.runAsync(lease -> new Stoppable(() -> held.add(lease.isHeld())));
+        settle();
+
+        run.cancel(false);
+        settle();
+
+        assertThat(held).containsExactly(true);
+        assertThat(lock.tryAcquire()).isPresent();
+    }
+
+    @Test
+    void lockIsFreeWhenTheOutcomeArrives() throws InterruptedException {
+        DistributedLock lock = open("a").lock(NAME);
+        RuntimeException failure = new IllegalStateException("declined");
+
+        assertThat(await(lock.<String>runAsync(MINUTE, lease -> CompletableFuture.completedStage("done"))))
+                .isEqualTo("done");
+        assertThatThrownBy(() -> await(lock.runAsync(MINUTE, lease -> CompletableFuture.failedStage(failure))))
+                .isSameAs(failure);
+        assertThatThrownBy(() -> await(lock.runAsync(MINUTE, lease -> {
+                    throw failure;
+                })))
+                .isSameAs(failure);
+        assertThatThrownBy(() -> await(lock.runAsync(MINUTE, lease -> null))).hasMessageContaining("returned null");
+        assertThat(lock.tryAcquire()).isPresent();
+    }
+
+    @Test
+    void silentBackendDelaysTheResultByASecondAtMost() {
+        Quorate client = open("a", MINUTE);
+        Session session = session(client);
+        CompletableFuture<String> work = new CompletableFuture<>();
+        CompletableFuture<String> run = client.lock(NAME).runAsync(MINUTE, lease -> work);
+        settle();
+        fixture().hang(session);
+
+        work.complete("done");
+        time().advance(Duration.ofMillis(1_050));
+
+        assertThat(run).isCompletedWithValue("done");
+        fixture().restore(session);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock", "semaphore", "write", "read", "multi"})
+    void lossCancelsTheStageAndFailsTheRun(String kind) {
+        Quorate client = open("a");
+        CompletableFuture<String> work = new CompletableFuture<>();
+        CompletableFuture<String> run = lock(client, kind).runAsync(MINUTE, lease -> work);
+        settle();
+
+        fixture().expire(session(client));
+
+        assertThatThrownBy(() -> await(run)).isInstanceOf(OwnershipLostException.class);
+        assertThat(work).isCancelled();
+    }
+
+    @Test
+    void resultAfterALossIsNoSuccess() {
+        DistributedLock lock = open("a").lock(NAME);
+        Function<LockLease, CompletableFuture<String>> task = lease -> {
+            ((TicketLease) lease).lose(Lease.LossCause.ENTRY_DELETED);
+            return CompletableFuture.completedFuture("done");
+        };
+
+        assertThatThrownBy(() -> await(lock.runAsync(MINUTE, task))).isInstanceOf(OwnershipLostException.class);
+        assertThatThrownBy(() -> lock.call(MINUTE, task::apply)).isInstanceOf(OwnershipLostException.class);
+        settle();
+        assertThat(Thread.interrupted()).isFalse();
+    }
+
+    @Test
+    void lossInterruptsOnlyTheBlockingTask() {
+        Quorate client = open("a");
+        AtomicBoolean wasInterrupted = new AtomicBoolean();
+
+        assertThatThrownBy(() -> client.lock(NAME).run(MINUTE, lease -> {
+                    fixture().expire(session(client));
+                    wasInterrupted.set(time().runUntil(Thread.currentThread()::isInterrupted, MINUTE));
+                }))
+                .isInstanceOf(OwnershipLostException.class);
+
+        assertThat(Thread.interrupted()).isFalse();
+        assertThat(wasInterrupted).isTrue();
+    }
+}
