@@ -616,6 +616,7 @@
         <module>testing/postgres</module>
         <module>testing/recipes</module>
         <module>testing/system</module>
+        <module>testing/kotlin</module>
         <module>samples/basics</module>
         <module>samples/testing</module>
         <module>samples/shop</module>

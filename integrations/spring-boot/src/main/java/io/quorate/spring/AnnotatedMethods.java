@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Quorate;
 import io.quorate.leader.Candidate;
 import io.quorate.recipe.RecipeKeys;
 import java.lang.reflect.Method;
@@ -34,6 +35,7 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Finds and checks the methods with {@link Locked}, {@link LeaderOnly} and {@link ClusterScheduled} in all beans, and
@@ -177,6 +179,9 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
             return bean;
         }
         calls.fence(bean);
+        if (AsyncMethod.HAS_REACTIVE_TRANSACTIONS && bean instanceof Advised proxy && !proxy.isFrozen()) {
+            ReactiveTransactions.addTo(proxy, beans);
+        }
         Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
         Set<Method> annotated = new HashSet<>(of(type));
         if (Proxy.isProxyClass(bean.getClass())) {
@@ -218,6 +223,7 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
 
     private List<MethodInterceptor> interceptors(Class<?> type, Method method) {
         List<MethodInterceptor> interceptors = new ArrayList<>();
+        boolean isBlocking = ResultKind.of(method) == ResultKind.BLOCKING;
         if (MethodRules.isGuarded(method)) {
             requireClient();
             SelfCalls.warnOf(type, method);
@@ -230,11 +236,16 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
             }
             LeaderOnlyWork work = leaderOnly.computeIfAbsent(name, same -> new LeaderOnlyWork());
             work.add(method);
-            interceptors.add(new LeaderOnlyMethod(method, work, calls));
+            AsyncLeaderOnly async = new AsyncLeaderOnly(work, SingletonSupplier.of(() -> beans.getBean(Quorate.class)));
+            interceptors.add(
+                    isBlocking
+                            ? new LeaderOnlyMethod(method, work, calls)
+                            : AsyncMethod.of(method, async, calls.current(), beans));
         }
         Locked locked = AnnotatedElementUtils.findMergedAnnotation(method, Locked.class);
         if (locked != null) {
-            interceptors.add(new LockedMethod(locked, method, type, attributes, calls));
+            LockedMethod guard = new LockedMethod(locked, method, type, attributes, calls);
+            interceptors.add(isBlocking ? guard : AsyncMethod.of(method, guard::runAsync, calls.current(), beans));
         }
         return interceptors;
     }

@@ -14,6 +14,9 @@ import java.lang.annotation.Target;
  * {@link io.quorate.job.ScheduledJob}. Each run is observed as {@code tasks.scheduled.execution}. Its transactions are
  * fenced as under {@link Locked}. A direct call of the method is no run, and has no lease.
  *
+ * <p>If the method suspends, or returns a future or a {@code Mono}, the run lasts until that work has ended. A
+ * cancellation then takes the place of the interrupt.
+ *
  * <p>All attributes may contain placeholders and expressions. If an import changes the property of a placeholder, the
  * job continues with the new value. Set one of {@link #cron}, {@link #every} and {@link #schedule}; the value {@code -}
  * disables the job. A value out of its range fails the startup.

@@ -57,7 +57,7 @@ public final class ConfigWatchers {
      *
      * @throws InterruptedException if the thread is interrupted while it waits
      */
-    public <T extends Record> ConfigWatcher<T> watch(String name, Class<T> type) throws InterruptedException {
+    public <T> ConfigWatcher<T> watch(String name, Class<T> type) throws InterruptedException {
         return watch(name, ConfigCodec.ofRecord(type), builder -> {});
     }
 

@@ -6,6 +6,7 @@ import io.quorate.Key;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Returns the leases under which the calling thread runs annotated methods. Inject this bean where a parameter for the
- * lease does not fit, as in an event listener. Other threads do not inherit the leases. Thread-safe.
+ * lease does not fit, as in an event listener. Other threads do not inherit the leases, but coroutines do. Thread-safe.
  */
 public final class CurrentLease {
 
@@ -86,7 +87,8 @@ public final class CurrentLease {
     }
 
     private Stream<Hold> ofThisThread() {
-        return holds.getOrDefault(Thread.currentThread(), List.of()).stream();
+        return holds.getOrDefault(Thread.currentThread(), List.of()).stream()
+                .filter(hold -> hold.work == null || !hold.work.isDone());
     }
 
     /** Adds a lease to this thread. The key is null for a term. */
@@ -99,12 +101,32 @@ public final class CurrentLease {
         return hold;
     }
 
+    /** Adds the leases of asynchronous calls to this thread. The returned action removes them. */
+    Runnable enter(List<AsyncWork> calls) {
+        List<Hold> added = new ArrayList<>();
+        for (AsyncWork work : calls) {
+            Hold hold = hold(work.lease(), work.lock());
+            hold.work = work;
+            added.add(hold);
+        }
+        return () -> added.forEach(Hold::end);
+    }
+
+    /** Returns the asynchronous calls whose code this thread runs. */
+    List<AsyncWork> asyncWork() {
+        return ofThisThread()
+                .flatMap(hold -> Stream.ofNullable(hold.work))
+                .distinct()
+                .toList();
+    }
+
     /** The use of a lease by one call. */
     final class Hold {
         private final Thread thread = Thread.currentThread();
         private final Lease lease;
         private final @Nullable Key lock;
         private boolean running = true;
+        private @Nullable AsyncWork work;
 
         private Hold(Lease lease, @Nullable Key lock) {
             this.lease = lease;

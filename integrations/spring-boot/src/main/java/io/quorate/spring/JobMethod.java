@@ -139,7 +139,11 @@ final class JobMethod {
         public void run() {
             Object[] arguments = new Object[target.method().getParameterCount()];
             LeasedCalls.pass(current.leadership(), target.method(), arguments);
-            target.call(arguments);
+            if (ResultKind.of(target.method()) == ResultKind.BLOCKING) {
+                target.call(arguments);
+            } else {
+                AsyncJobRun.call(target, arguments, current);
+            }
         }
 
         @Override

@@ -17,6 +17,9 @@ import java.lang.annotation.Target;
  * the method is interrupted. At shutdown, a running method first gets {@code quorate.leader-only-grace} to finish, 5
  * seconds by default. Another instance leads once the method has ended, at the latest 5 seconds after the interrupt.
  *
+ * <p>The method may suspend, or return a future or a {@code Mono} of {@code Void}. A cancellation then takes the place
+ * of the interrupt, and the caller gets {@link io.quorate.OwnershipLostException}.
+ *
  * <p>If a method ignores the interrupt for 5 seconds, this instance competes again, and may run further calls beside
  * it.
  *

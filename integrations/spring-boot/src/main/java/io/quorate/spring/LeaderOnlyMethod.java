@@ -12,7 +12,8 @@ record LeaderOnlyMethod(Method method, LeaderOnlyWork work, LeasedCalls calls) i
 
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-        Optional<Leadership> term = work.enter();
+        Optional<Leadership> term =
+                work.enter(Thread.currentThread(), calls.current().all());
         if (term.isEmpty()) {
             return null;
         }

@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.leader.Leadership;
+import io.quorate.lease.Lease;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,8 +28,8 @@ final class LeaderOnlyWork {
         /** False if the leadership belongs to a bean of the application, which decides about its terms. */
         final boolean mayStepDown;
 
-        /** The threads that run a method in this term; twice if one method calls another. */
-        final List<Thread> running = new ArrayList<>();
+        /** The threads and asynchronous calls that run a method in this term; a thread twice for a nested call. */
+        final List<Object> running = new ArrayList<>();
 
         final CompletableFuture<Void> ended = new CompletableFuture<>();
 
@@ -77,7 +78,11 @@ final class LeaderOnlyWork {
 
     private void interruptAll(Term term) {
         locked(() -> {
-            term.running.forEach(Thread::interrupt);
+            for (Object caller : term.running) {
+                if (caller instanceof Thread thread) {
+                    thread.interrupt();
+                }
+            }
             endIfIdle();
         });
     }
@@ -105,26 +110,29 @@ final class LeaderOnlyWork {
         locked(() -> drained = null);
     }
 
-    /** Returns the term if this thread may run a method now. It then calls {@link #leave} afterwards. */
-    Optional<Leadership> enter() {
+    /** Returns the term if a caller with these leases may run a method now. It calls {@link #leave} afterwards. */
+    Optional<Leadership> enter(Object caller, List<Lease> held) {
         lock.lock();
         try {
             // A nested call belongs to the term of the outer one.
-            Term term = termOf(Thread.currentThread()).orElse(drained == null ? terms.peekLast() : null);
+            Term term = terms.stream()
+                    .filter(each -> held.contains(each.leadership))
+                    .findFirst()
+                    .orElse(drained == null ? terms.peekLast() : null);
             if (term == null || term.leadership.shouldStop()) {
                 return Optional.empty();
             }
-            term.running.add(Thread.currentThread());
+            term.running.add(caller);
             return Optional.of(term.leadership);
         } finally {
             lock.unlock();
         }
     }
 
-    void leave(Thread thread) {
+    void leave(Object caller) {
         locked(() -> {
-            Term term = termOf(thread).orElseThrow();
-            term.running.remove(thread);
+            Term term = termOf(caller).orElseThrow();
+            term.running.remove(caller);
             stepDownIfAllFail(term);
             endIfIdle();
         });
@@ -145,8 +153,8 @@ final class LeaderOnlyWork {
         }
     }
 
-    private Optional<Term> termOf(Thread thread) {
-        return terms.stream().filter(term -> term.running.contains(thread)).findFirst();
+    private Optional<Term> termOf(Object caller) {
+        return terms.stream().filter(term -> term.running.contains(caller)).findFirst();
     }
 
     private void endIfIdle() {

@@ -49,7 +49,8 @@ final class LockName {
         for (int i = 0; i < method.getParameterCount(); i++) {
             variables.putIfAbsent("p" + i, i);
             variables.putIfAbsent("a" + i, i);
-            if (names != null) {
+            // Kotlin has no name for the continuation of a suspending function.
+            if (names != null && i < names.length) {
                 variables.put(names[i], i);
             }
         }

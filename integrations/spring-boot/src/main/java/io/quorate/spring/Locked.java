@@ -20,7 +20,11 @@ import java.lang.annotation.Target;
  * {@link LockBusyException}. An interrupt of the wait throws {@link InterruptedException} if the method declares it.
  * Otherwise the thread stays interrupted, and the call throws {@link IllegalStateException}.
  *
- * <p>The application does not start if the lock could not cover the method, for example a final or asynchronous one.
+ * <p>A method that returns a {@code CompletableFuture}, a {@code CompletionStage} or a {@code Mono}, or that suspends,
+ * runs as with {@link io.quorate.lease.Acquirable#runAsync}: the caller does not block, and the lock lasts until the
+ * work has ended. A call inside the caller's transaction fails with {@link IllegalStateException}.
+ *
+ * <p>The application does not start if the lock could not cover the method, for example a final one.
  *
  * <p>Call the method from another bean. As with {@code @Transactional}, a call on {@code this} ignores the annotation,
  * and takes no lock. The starter logs a warning for such calls, but does not find all of them.

@@ -16,7 +16,9 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -104,6 +106,13 @@ final class LockedMethod implements MethodInterceptor {
                 }
             });
         }
+    }
+
+    /** Takes the place of {@link #invoke} for an asynchronous method. See {@link AsyncMethod.LeaseSource}. */
+    CompletableFuture<@Nullable Object> runAsync(AsyncCall call, MethodInvocation invocation, Executor callerContext) {
+        String name = lockName.of(invocation.getArguments());
+        return new AsyncLockCall(client.get(), name, call, invocation, callerContext)
+                .start(waitTime, () -> busy(invocation, name));
     }
 
     private Optional<LockLease> acquire(Quorate quorate, String name) throws InterruptedException {

@@ -62,6 +62,8 @@ final class MethodRules {
             "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
             "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
 
+    private static final Set<String> NO_VALUE = Set.of("void", "java.lang.Void", "kotlin.Unit");
+
     private static final Set<Class<?>> START_EVENTS =
             Set.of(ContextRefreshedEvent.class, ApplicationStartedEvent.class, ApplicationReadyEvent.class);
 
@@ -79,7 +81,12 @@ final class MethodRules {
     /** Checks a method of a class. */
     static void check(Class<?> type, Method method) {
         int forbidden = method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL);
-        refuse(forbidden != 0, "a proxy cannot intercept it; remove '" + Modifier.toString(forbidden) + "'");
+        refuse(
+                forbidden != 0,
+                "a proxy cannot intercept it; remove '" + Modifier.toString(forbidden) + "'"
+                        + (KotlinDetector.isKotlinType(type)
+                                ? "; in Kotlin, declare it 'open', or use the kotlin-spring plugin"
+                                : ""));
         refuse(
                 (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0
                         && !method.getDeclaringClass().getPackageName().equals(type.getPackageName()),
@@ -87,10 +94,7 @@ final class MethodRules {
         refuse(
                 has(method, Async.class) || AnnotatedElementUtils.hasAnnotation(type, Async.class),
                 "@Async moves the work to another thread; remove it, or put it on a calling method in another bean");
-        refuse(
-                KotlinDetector.isSuspendingFunction(method)
-                        || isDeferred(ResolvableType.forMethodReturnType(method, type)),
-                "its result is asynchronous, so the work would outlast the lease; wait for the result in the method");
+        checkResult(type, method);
         refuse(
                 CALLBACKS.stream().anyMatch(MergedAnnotations.from(method)::isPresent)
                         || implementsOne(type, method, InitializingBean.class, DisposableBean.class),
@@ -105,7 +109,8 @@ final class MethodRules {
         }
         if (has(method, LeaderOnly.class)) {
             refuse(
-                    method.getReturnType() != void.class,
+                    !NO_VALUE.contains(
+                            ResultKind.valueOf(method, type).toClass().getName()),
                     "@LeaderOnly is for methods without a result, because other instances would have none");
             refuse(
                     runsAtStart(type, method),
@@ -142,7 +147,28 @@ final class MethodRules {
     }
 
     static boolean takesOnlyLeases(Method method) {
-        return Stream.of(method.getParameterTypes()).allMatch(LeasedCalls::isLease);
+        return ResultKind.parametersOf(method).allMatch(LeasedCalls::isLease);
+    }
+
+    private static void checkResult(Class<?> type, Method method) {
+        ResultKind kind = ResultKind.of(method);
+        refuse(
+                isDeferred(ResultKind.valueOf(method, type)),
+                "the work of this asynchronous result would outlast the lease; return the finished value,"
+                        + " such as a list, or a CompletableFuture, CompletionStage or Mono of it");
+        refuse(
+                kind == ResultKind.SUSPENDING
+                        && !(KotlinDetector.isKotlinReflectPresent()
+                                && LeasedCalls.isPresent("kotlinx.coroutines.reactor.MonoKt")),
+                "a suspending function needs two libraries; add kotlin-reflect and kotlinx-coroutines-reactor");
+        refuse(
+                kind.isReactive()
+                        && isScheduled(method)
+                        && ResultKind.parametersOf(method).findAny().isPresent(),
+                "Spring passes no arguments to a reactive @Scheduled method; inject CurrentLease instead");
+        refuse(
+                kind == ResultKind.FUTURE && isScheduled(method),
+                "@Scheduled neither waits for a future nor logs its failure; return a Mono, or use @ClusterScheduled");
     }
 
     private static void checkParameters(Method method) {

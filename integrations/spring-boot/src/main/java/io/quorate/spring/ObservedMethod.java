@@ -1,7 +1,9 @@
 package io.quorate.spring;
 
+import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
@@ -18,17 +20,22 @@ record ObservedMethod(Object bean, Method method, BeanFactory beans) {
      * Calls the method through the bean's proxy. Wraps a checked exception in an {@link UndeclaredThrowableException}.
      */
     void call(@Nullable Object[] arguments) {
+        observe((invocable, observation) -> ReflectionUtils.invokeMethod(invocable, bean, arguments));
+    }
+
+    /** Observes a call, which receives the method as the bean's proxy has it. */
+    void observe(BiConsumer<Method, Observation> call) {
         Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
         ReflectionUtils.makeAccessible(invocable);
         ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(bean, method);
         ObservationRegistry registry =
                 beans.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP);
-        ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION
-                .observation(null, new DefaultScheduledTaskObservationConvention(), () -> context, registry)
-                .observe(() -> {
-                    ReflectionUtils.invokeMethod(invocable, bean, arguments);
-                    context.setComplete(true);
-                });
+        Observation observation = ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION.observation(
+                null, new DefaultScheduledTaskObservationConvention(), () -> context, registry);
+        observation.observe(() -> {
+            call.accept(invocable, observation);
+            context.setComplete(true);
+        });
     }
 
     @Override

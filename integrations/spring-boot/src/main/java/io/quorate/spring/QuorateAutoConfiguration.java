@@ -51,6 +51,7 @@ import org.springframework.core.env.Environment;
 @Import({
     QuorateAnnotationsAutoConfiguration.class,
     LeaseArguments.class,
+    ReactiveLeaseArguments.class,
     MemberConfiguration.class,
     PostgresConfiguration.class,
     ImportConfiguration.class,

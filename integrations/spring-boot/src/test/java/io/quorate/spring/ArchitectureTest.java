@@ -30,10 +30,13 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "jakarta.validation",
                 "javax.lang.model.element",
                 "javax.sql",
+                "kotlin..",
+                "kotlinx.coroutines",
                 "org.aopalliance..",
                 "org.jspecify.annotations",
                 "org.slf4j",
                 "org.springframework..",
-                "org.yaml.snakeyaml..");
+                "org.yaml.snakeyaml..",
+                "reactor..");
     }
 }

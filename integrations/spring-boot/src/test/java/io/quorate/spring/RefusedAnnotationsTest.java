@@ -42,6 +42,8 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** An annotation either works on a bean, or ends the start. */
 @SuppressWarnings({"UnusedMethod", "UnusedVariable"})
@@ -135,6 +137,48 @@ final class RefusedAnnotationsTest {
         @Locked("a")
         ResponseEntity<Flow.Publisher<String>> run() {
             return ResponseEntity.ok().build();
+        }
+    }
+
+    @Refused("asynchronous")
+    static class FluxResult {
+        @Locked("a")
+        Flux<String> run() {
+            return Flux.empty();
+        }
+    }
+
+    @Refused("asynchronous")
+    static class FluxInMono {
+        @Locked("a")
+        Mono<ResponseEntity<Flux<String>>> run() {
+            return Mono.empty();
+        }
+    }
+
+    @Refused("without a result")
+    static class LeaderValue {
+        @LeaderOnly("a")
+        Mono<String> run() {
+            return Mono.empty();
+        }
+    }
+
+    @Refused("inject CurrentLease")
+    static class ScheduledMonoTerm {
+        @Scheduled(fixedRate = 1)
+        @LeaderOnly("a")
+        Mono<Void> run(Leadership term) {
+            return Mono.empty();
+        }
+    }
+
+    @Refused("neither waits")
+    static class ScheduledFutureResult {
+        @Scheduled(fixedRate = 1)
+        @LeaderOnly("a")
+        CompletableFuture<Void> run() {
+            return new CompletableFuture<>();
         }
     }
 
