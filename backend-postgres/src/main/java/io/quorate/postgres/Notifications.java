@@ -69,7 +69,9 @@ final class Notifications {
         try {
             subscribers.put(subscriber.id(), subscriber);
             if (thread == null && !isClosed) {
-                thread = new Thread(this::run, "quorate-postgres-notifications");
+                // Inherits no thread-local values: a data source may route by the creator's tenant.
+                thread = new Thread(null, this::run, "quorate-postgres-notifications", 0, false);
+                thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
                 thread.setDaemon(true);
                 thread.start();
             }

@@ -47,7 +47,9 @@ final class OperatorQueries {
     }
 
     private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "quorate-postgres-queries");
+        // Inherits no thread-local values: a data source may route by the creator's tenant.
+        Thread thread = new Thread(null, task, "quorate-postgres-queries", 0, false);
+        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
         thread.setDaemon(true);
         return thread;
     }

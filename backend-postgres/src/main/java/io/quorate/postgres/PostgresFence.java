@@ -12,6 +12,7 @@ import io.quorate.spi.Generation;
 import io.quorate.spi.Session;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -44,6 +45,22 @@ public final class PostgresFence {
     private static final String PROTECT = "select quorate.protect(?, ?, ?)";
     private static final String PROTECT_WITH_TIMEOUT =
             PROTECT + ", set_config('idle_in_transaction_session_timeout', ?, true)";
+
+    /** Returns to the login role if the role of a SET ROLE may not call the function. Every connection may do that. */
+    private static final String LEAVE_ROLE = """
+            select set_config('quorate_fence.role', current_setting('role'), true);
+            select set_config('role', 'none', true) where current_user <> session_user and not exists (
+                select from pg_proc p join pg_namespace n on n.oid = p.pronamespace
+                where n.nspname = trim('"' from 'quorate') and p.proname = 'protect'
+                    and has_schema_privilege(n.oid, 'usage') and has_function_privilege(p.oid, 'execute'));
+            """;
+
+    private static final String RESTORE_ROLE =
+            "; select set_config('role', current_setting('quorate_fence.role'), true)";
+
+    private static final String DATABASE_ID =
+            "select oid from pg_catalog.pg_database where datname = current_database()";
+    private static final String SERVER_ID = "select system_identifier from pg_catalog.pg_control_system()";
 
     private final RecipeContext client;
     private final @Nullable Duration idleTimeout;
@@ -90,7 +107,8 @@ public final class PostgresFence {
 
     /**
      * Protects the connection's current transaction, with one round trip on the calling thread. Call it anywhere in the
-     * transaction. A rollback to a savepoint from before the call takes the protection back.
+     * transaction. A rollback to a savepoint from before the call takes the protection back. After {@code SET ROLE},
+     * either that role or the login role needs the rights to Quorate's schema. The transaction keeps its role.
      *
      * <p>If the lease ends later, the commit fails with an exception that {@link #isRefusal} recognizes. Above
      * {@code READ COMMITTED} it fails with the serialization failure 40001 instead.
@@ -129,8 +147,51 @@ public final class PostgresFence {
                     throw new IllegalArgumentException(
                             "the connection leads to another database than that of the backend, so the lease cannot"
                                     + " protect it; use the same database, or store the lease's token in the rows");
+                case "42501" ->
+                    throw new SQLException(
+                            backend.database()
+                                    .sql(
+                                            "the role of this connection may not use the fence; let the owner of the schema run:"
+                                                    + " GRANT USAGE ON SCHEMA quorate TO <role>;"
+                                                    + " GRANT EXECUTE ON FUNCTION quorate.protect TO <role>"),
+                            e.getSQLState(),
+                            e);
                 default -> throw e;
             }
+        }
+    }
+
+    /**
+     * Protects the transaction like {@link #protect} if it runs in the backend's database. In any other database, only
+     * the client checks the lease, and the transaction stays usable. Use it if connections lead to several databases.
+     * It takes up to three round trips on the calling thread.
+     *
+     * @return whether the transaction is protected
+     * @throws OwnershipLostException if the lease has ended; roll the transaction back
+     * @throws SQLException if a statement fails for another reason
+     */
+    public boolean protectIfSameDatabase(Connection connection, Lease lease) throws SQLException {
+        Session session = client.openSession();
+        if (!"PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())
+                || (session != null
+                        && !leadsTo(connection, connectionOf(session).origin()))) {
+            lease.ensureHeld();
+            return false;
+        }
+        protect(connection, lease);
+        return true;
+    }
+
+    /** Asks for the server last, because products that imitate PostgreSQL lack that function. */
+    private static boolean leadsTo(Connection connection, String origin) throws SQLException {
+        return origin.contains("/" + query(connection, DATABASE_ID) + "/")
+                && origin.startsWith(query(connection, SERVER_ID) + "/");
+    }
+
+    private static String query(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            return row.next() ? row.getString(1) : "";
         }
     }
 
@@ -138,7 +199,8 @@ public final class PostgresFence {
             throws SQLException {
         List<Guard> guards = guard.flattened().toList();
         Key namespace = session.options().namespace();
-        String sql = backend.database().sql(idleTimeout == null ? PROTECT : PROTECT_WITH_TIMEOUT);
+        String sql = backend.database()
+                .sql(LEAVE_ROLE + (idleTimeout == null ? PROTECT : PROTECT_WITH_TIMEOUT) + RESTORE_ROLE);
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             statement.setString(1, backend.origin());
             statement.setObject(

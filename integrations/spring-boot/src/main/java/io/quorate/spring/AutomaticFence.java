@@ -4,9 +4,7 @@ import io.quorate.Quorate;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.Lease;
 import io.quorate.postgres.PostgresFence;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
@@ -28,8 +26,11 @@ final class AutomaticFence {
     private final Object manager;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    /** Once the manager is known to use the backend's database, a transaction that cannot be fenced fails. */
-    private volatile boolean sameDatabase;
+    /**
+     * Whether the manager has a plain pool that has led to the backend's database. A transaction that cannot be fenced
+     * then fails. Any other data source may choose a database for each connection.
+     */
+    private volatile boolean alwaysSameDatabase;
 
     AutomaticFence(BeanFactory beans, Object manager) {
         this.beans = beans;
@@ -52,10 +53,12 @@ final class AutomaticFence {
         }
         try {
             for (Lease lease : leases) {
-                if (sameDatabase || isOfBackend(dataSource)) {
+                if (alwaysSameDatabase) {
                     fence.protect(holder.getConnection(), lease);
+                } else if (fence.protectIfSameDatabase(holder.getConnection(), lease)) {
+                    alwaysSameDatabase = dataSource.getClass().getName().equals("com.zaxxer.hikari.HikariDataSource");
                 } else {
-                    tryToProtect(fence, holder.getConnection(), lease);
+                    warn("it runs in another database than that of the backend");
                 }
             }
         } catch (SQLException e) {
@@ -72,31 +75,10 @@ final class AutomaticFence {
                 : null;
     }
 
-    private boolean isOfBackend(DataSource dataSource) {
-        return beans.containsBean(PostgresConfiguration.BACKEND)
-                && dataSource.equals(beans.getBeanProvider(DataSource.class).getIfUnique());
-    }
-
-    /** Only the server knows whether a second pool leads to the same database. The savepoint survives its refusal. */
-    private void tryToProtect(PostgresFence fence, Connection connection, Lease lease) throws SQLException {
-        if (!"PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
-            warn("its database is not PostgreSQL");
-            return;
-        }
-        Savepoint before = connection.setSavepoint();
-        try {
-            fence.protect(connection, lease);
-            sameDatabase = true;
-        } catch (IllegalArgumentException otherDatabase) {
-            connection.rollback(before);
-            warn(otherDatabase.getMessage());
-        }
-    }
-
-    private void warn(@Nullable String reason) {
+    private void warn(String reason) {
         if (!hasWarned.getAndSet(true)) {
             log.warn(
-                    "The transactions of a {} are not fenced: {}",
+                    "A transaction of a {} is not fenced, so only the client checks its lease: {}",
                     manager.getClass().getSimpleName(),
                     reason);
         }

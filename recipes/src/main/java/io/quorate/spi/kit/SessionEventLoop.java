@@ -43,7 +43,9 @@ public final class SessionEventLoop implements EventLoop {
     }
 
     private Thread newThread(Runnable task) {
-        Thread created = new Thread(task, "quorate-event-loop");
+        // Inherits no thread-local values: a data source may route by the creator's tenant.
+        Thread created = new Thread(null, task, "quorate-event-loop", 0, false);
+        created.setContextClassLoader(Thread.currentThread().getContextClassLoader());
         created.setDaemon(true);
         thread = created;
         return created;
