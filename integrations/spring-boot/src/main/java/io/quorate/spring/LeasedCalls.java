@@ -54,6 +54,11 @@ final class LeasedCalls {
         return current;
     }
 
+    /** Called before a thread waits for a lock. The same thread runs the result once it has the lock. */
+    Runnable beforeLock(Method method, @Nullable Object[] arguments) {
+        return transactions == null ? () -> {} : transactions.beforeLock(method, arguments);
+    }
+
     /** Called when a method has ended. Runs the release after the caller's transaction, or at once if there is none. */
     void afterTransaction(Method method, CurrentLease.Hold hold, Runnable release) {
         hold.methodReturned();

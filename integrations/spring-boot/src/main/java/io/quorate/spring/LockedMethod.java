@@ -89,7 +89,9 @@ final class LockedMethod implements MethodInterceptor {
         Key key = RecipeKeys.ofAnyName(quorate.context(), DistributedLock.ROOT, name);
         Optional<? extends Lease> held = calls.current().ofLock(key);
         held.ifPresent(Lease::ensureHeld);
+        Runnable refreshReads = () -> {};
         if (held.isEmpty()) {
+            refreshReads = calls.beforeLock(method, call.getArguments());
             held = acquire(quorate, name);
         }
         if (held.isEmpty()) {
@@ -98,6 +100,7 @@ final class LockedMethod implements MethodInterceptor {
         LockLease lease = (LockLease) held.get();
         CurrentLease.Hold hold = calls.current().hold(lease, key);
         try {
+            refreshReads.run();
             return LeasedCalls.proceed(call, method, lease);
         } finally {
             calls.afterTransaction(method, hold, () -> {

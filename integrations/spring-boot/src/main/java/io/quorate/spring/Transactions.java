@@ -26,6 +26,7 @@ final class Transactions {
     private final ListableBeanFactory beans;
     private final CurrentLease current;
     private final OpenTransactions open = new OpenTransactions();
+    private final EarlierReads reads = new EarlierReads();
     private final AnnotationTransactionAttributeSource annotations = new AnnotationTransactionAttributeSource(false);
 
     Transactions(ListableBeanFactory beans, CurrentLease current) {
@@ -35,6 +36,14 @@ final class Transactions {
 
     static boolean isBegunBy(Advisor advisor) {
         return advisor.getAdvice() instanceof TransactionInterceptor;
+    }
+
+    /** Prepares the thread to wait for a lock. Returns the action that refreshes its earlier reads under the lock. */
+    Runnable beforeLock(Method method, @Nullable Object[] arguments) {
+        if (TransactionSynchronizationManager.isActualTransactionActive() && !suspendsTransaction(method)) {
+            reads.requireNoSnapshot(method);
+        }
+        return reads.beforeLock(method, arguments);
     }
 
     /** Runs an action after the caller's transaction. Returns false if the method took part in none. */
@@ -75,6 +84,7 @@ final class Transactions {
                 listeners.add(new CommitCheck(
                         manager,
                         open,
+                        reads,
                         current,
                         hasPostgres ? new AutomaticFence(beans, manager)::protect : leases -> {}));
                 manager.setTransactionExecutionListeners(listeners);
@@ -83,13 +93,21 @@ final class Transactions {
     }
 
     /** Follows the transactions of one manager. */
-    private record CommitCheck(Object manager, OpenTransactions open, CurrentLease current, Consumer<List<Lease>> fence)
+    private record CommitCheck(
+            Object manager,
+            OpenTransactions open,
+            EarlierReads reads,
+            CurrentLease current,
+            Consumer<List<Lease>> fence)
             implements TransactionExecutionListener {
 
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
             if (failure == null && transaction.isNewTransaction()) {
                 open.begun(manager, transaction);
+                if (!current.all().isEmpty()) {
+                    reads.bypassSharedCaches();
+                }
             }
         }
 

@@ -1,0 +1,489 @@
+package io.quorate.spring;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Quorate;
+import io.quorate.lease.LockLease;
+import io.quorate.support.Gate;
+import io.quorate.support.postgres.PostgresServer;
+import jakarta.persistence.AttributeConverter;
+import jakarta.persistence.Cacheable;
+import jakarta.persistence.CascadeType;
+import jakarta.persistence.Convert;
+import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Embeddable;
+import jakarta.persistence.Embedded;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.FetchType;
+import jakarta.persistence.Id;
+import jakarta.persistence.Lob;
+import jakarta.persistence.ManyToOne;
+import jakarta.persistence.OneToMany;
+import jakarta.persistence.PostLoad;
+import jakarta.persistence.Transient;
+import jakarta.persistence.Version;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import javax.sql.DataSource;
+import org.apache.ibatis.annotations.Select;
+import org.hibernate.Hibernate;
+import org.hibernate.Session;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.mybatis.spring.SqlSessionFactoryBean;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Reads data before a lock, lets another connection change it, and reads it again under the lock. */
+@Gate
+final class EarlierReadsTest {
+
+    @AutoClose
+    private static final PostgresServer SERVER = PostgresServer.start();
+
+    private static final ConfigurableApplicationContext APPLICATION = new SpringApplicationBuilder(
+                    AnnotatedTransactionsTest.Jpa.class, Work.class)
+            .web(WebApplicationType.NONE)
+            .properties(
+                    "spring.main.banner-mode=off",
+                    "spring.datasource.hikari.schema=public",
+                    "spring.jpa.hibernate.ddl-auto=create",
+                    "spring.datasource.url=" + SERVER.jdbcUrl())
+            .run();
+
+    private final Work work = APPLICATION.getBean(Work.class);
+    private final EntityManagerFactory factory = APPLICATION.getBean(EntityManagerFactory.class);
+    private final EntityManager entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
+    private final TransactionTemplate transaction =
+            new TransactionTemplate(APPLICATION.getBean(PlatformTransactionManager.class));
+
+    @Entity(name = "cart")
+    static class Cart {
+        @Id
+        int id = 1;
+
+        int total;
+        String note = "";
+        Instant created = Instant.ofEpochSecond(1, 123_456_789);
+
+        @Lob
+        String terms = "long";
+
+        @Convert(converter = TextConverter.class)
+        StringBuilder withoutEquals = new StringBuilder("text");
+
+        @Embedded
+        Address address = new Address();
+
+        @ElementCollection
+        Map<String, Integer> options = new HashMap<>(Map.of("wrap", 1));
+
+        @ElementCollection
+        Set<String> tags = new HashSet<>(Set.of("new"));
+
+        @OneToMany(mappedBy = "cart", cascade = CascadeType.ALL, orphanRemoval = true, fetch = FetchType.EAGER)
+        List<Item> items = new ArrayList<>();
+    }
+
+    @Embeddable
+    static class Address {
+        String city = "Bonn";
+    }
+
+    static class TextConverter implements AttributeConverter<StringBuilder, String> {
+        @Override
+        public String convertToDatabaseColumn(StringBuilder value) {
+            return value.toString();
+        }
+
+        @Override
+        public StringBuilder convertToEntityAttribute(String column) {
+            return new StringBuilder(column);
+        }
+    }
+
+    @Entity(name = "item")
+    static class Item {
+        @Id
+        int id = 1;
+
+        @Version
+        int version;
+
+        int amount;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        @Nullable
+        Cart cart;
+    }
+
+    @Entity(name = "price")
+    @Cacheable
+    static class Price {
+        @Id
+        int id = 1;
+
+        int cents;
+
+        @Transient
+        int doubled;
+
+        @PostLoad
+        void derive() {
+            doubled = 2 * cents;
+        }
+    }
+
+    interface Totals {
+        @Select("select total from cart")
+        int total();
+    }
+
+    static class Work {
+        @Locked("a")
+        @Transactional
+        public void inTransaction(Runnable work) {
+            work.run();
+        }
+
+        @Locked("b")
+        public void locked(Runnable work) {
+            work.run();
+        }
+
+        @Locked("c")
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public void inOwnTransaction(Runnable work) {
+            work.run();
+        }
+
+        @Locked(value = "d", waitTime = "0s", fallback = "busy")
+        @Transactional
+        public int increment(Cart cart) {
+            return ++cart.total;
+        }
+
+        public int busy(Cart cart) {
+            return -cart.tags.size();
+        }
+    }
+
+    @AfterAll
+    static void stopBeforeTheServer() {
+        APPLICATION.close();
+    }
+
+    @BeforeEach
+    void beginRequest() {
+        SERVER.query(
+                "delete from item; delete from cart_tags; delete from cart_options; delete from cart; delete from price");
+        factory.getCache().evictAll();
+        transaction.executeWithoutResult(status -> {
+            Cart cart = new Cart();
+            addItem(cart, 1);
+            entities.persist(cart);
+            entities.persist(new Price());
+        });
+        openInView(factory);
+    }
+
+    @AfterEach
+    void endRequest() {
+        closeView(factory);
+    }
+
+    /** Does what Spring's interceptor does. The clinic sample runs the real one. */
+    private static void openInView(EntityManagerFactory factory) {
+        TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(factory.createEntityManager()));
+    }
+
+    private static void closeView(EntityManagerFactory factory) {
+        if (TransactionSynchronizationManager.unbindResourceIfPossible(factory) instanceof EntityManagerHolder holder) {
+            holder.getEntityManager().close();
+        }
+    }
+
+    private static void addItem(Cart cart, int id) {
+        Item item = new Item();
+        item.id = id;
+        item.cart = cart;
+        cart.items.add(item);
+    }
+
+    private Cart cart() {
+        return requireNonNull(transaction.execute(status -> entities.find(Cart.class, 1)));
+    }
+
+    private static void addTenElsewhere() {
+        SERVER.query("update cart set total = total + 10");
+    }
+
+    private static void assertTotal(int total) {
+        assertThat(SERVER.query("select total from cart")).isEqualTo(Integer.toString(total));
+    }
+
+    private static void assertRefused(Runnable call, String reason) {
+        assertThatThrownBy(call::run)
+                .isInstanceOf(ConcurrencyFailureException.class)
+                .hasMessageContaining(reason);
+    }
+
+    @Test
+    void eachLockOfARequestReadsCurrentData() {
+        Cart cart = cart();
+        addTenElsewhere();
+        work.inTransaction(() -> cart().total++);
+        addTenElsewhere();
+        work.inOwnTransaction(
+                () -> entities.createQuery("from cart", Cart.class).getSingleResult().total++);
+        addTenElsewhere();
+        work.locked(() -> {
+            cart().total++;
+            transaction.executeWithoutResult(status -> entities.merge(cart));
+        });
+        work.inTransaction(() -> {
+            addTenElsewhere();
+            work.increment(cart);
+        });
+        assertTotal(44);
+
+        transaction.executeWithoutResult(status -> cart.note = "after the lock");
+        assertTotal(44);
+        assertThat(cart.tags).hasSize(1);
+    }
+
+    @Test
+    void pendingChangesOfTheCallerSurvive() {
+        Runnable caller = () -> {
+            Cart cart = cart();
+            cart.note += "x";
+            cart.tags.add(cart.note);
+            cart.options.put(cart.note, 1);
+            addItem(cart, cart.note.length() + 1);
+            addTenElsewhere();
+            work.increment(cart);
+        };
+        caller.run();
+        closeView(factory);
+        transaction.executeWithoutResult(status -> caller.run());
+
+        assertTotal(22);
+        assertThat(SERVER.query("select note from cart")).isEqualTo("xx");
+        for (String table : List.of("item", "cart_tags", "cart_options")) {
+            assertThat(SERVER.query("select count(*) from " + table)).isEqualTo("3");
+        }
+    }
+
+    @Test
+    void lockAloneWritesNoPendingChange() {
+        cart().total = 5;
+        work.locked(() -> {});
+        assertTotal(0);
+    }
+
+    @Test
+    void roundedColumnOfANewEntityIsNoConflict() {
+        Cart cart = new Cart();
+        cart.id = 2;
+        transaction.executeWithoutResult(status -> entities.persist(cart));
+        addItem(cart, 2);
+        assertThat(work.increment(cart)).isOne();
+        assertThat(SERVER.query("select count(*) from item")).isEqualTo("2");
+    }
+
+    @Test
+    void conflictingChangeIsRefusedAndNeverWritten() {
+        Runnable caller = () -> {
+            Cart cart = cart();
+            cart.total++;
+            addTenElsewhere();
+            assertRefused(() -> work.increment(cart), "was changed both by the caller");
+        };
+        caller.run();
+        assertThatThrownBy(() -> transaction.executeWithoutResult(status -> caller.run()))
+                .isInstanceOf(UnexpectedRollbackException.class);
+        assertTotal(20);
+        assertThat(work.increment(cart())).isEqualTo(21);
+    }
+
+    @Test
+    void refreshOfAParentKeepsTheChangeOfItsChild() {
+        Cart cart = cart();
+        cart.items.get(0).amount = 7;
+        SERVER.query("insert into item (id, version, amount, cart_id) values (2, 0, 1, 1)");
+        work.inTransaction(() -> assertThat(cart.items).hasSize(2));
+        assertThat(SERVER.query("select sum(amount) from item")).isEqualTo("8");
+    }
+
+    @Test
+    void collectionsAndEmbeddedValuesAreCurrent() {
+        Cart cart = cart();
+        assertThat(cart.tags.size() + cart.options.size() + cart.items.size()).isEqualTo(3);
+        SERVER.query("update cart_tags set tags = 'old'");
+        work.inTransaction(() -> assertThat(cart.tags).containsExactly("old"));
+        SERVER.query("update cart_options set options = 2");
+        work.inTransaction(() -> assertThat(cart.options).containsEntry("wrap", 2));
+        SERVER.query("update cart set city = 'Rome'");
+        work.inTransaction(() -> assertThat(cart.address.city).isEqualTo("Rome"));
+        SERVER.query("delete from item");
+        work.inTransaction(() -> {
+            assertThat(cart.items).isEmpty();
+            assertThat(entities.find(Item.class, 1)).isNull();
+        });
+    }
+
+    @Test
+    void entityBehindAProxyIsRefreshed() {
+        Item item = entities.find(Item.class, 1);
+        Cart cart = (Cart) Hibernate.unproxy(cart());
+        SERVER.query("update cart set city = 'Rome', total = 10");
+        work.increment(cart);
+        assertTotal(11);
+        assertThat(cart()).isSameAs(item.cart);
+    }
+
+    @Test
+    void readOnlyTransactionReadsCurrentData() {
+        closeView(factory);
+        transaction.setReadOnly(true);
+        transaction.executeWithoutResult(status -> {
+            Cart cart = cart();
+            addTenElsewhere();
+            work.locked(() -> assertThat(cart.total).isEqualTo(10));
+            SERVER.query("update cart set city = 'Rome'");
+            work.inTransaction(() -> assertThat(cart.address.city).isEqualTo("Rome"));
+        });
+    }
+
+    @Test
+    void deletedArgumentIsRefused() {
+        Cart cart = cart();
+        SERVER.query("truncate cart cascade");
+        assertRefused(() -> work.increment(cart), "its row was deleted");
+    }
+
+    @Test
+    void versionIsRefreshedUnlessTheCallerHasChanges() {
+        Item item = entities.find(Item.class, 1);
+        SERVER.query("update item set amount = 10, version = version + 1");
+        work.inTransaction(() -> item.amount++);
+        assertThat(SERVER.query("select amount from item")).isEqualTo("11");
+
+        item.amount++;
+        SERVER.query("update item set version = version + 1");
+        assertRefused(() -> work.inTransaction(() -> {}), "was changed both");
+    }
+
+    @Test
+    void loadCallbackRunsAgain() {
+        Price price = entities.find(Price.class, 1);
+        SERVER.query("update price set cents = 10");
+        work.locked(() -> assertThat(price.doubled).isEqualTo(20));
+    }
+
+    @Test
+    void secondLevelCacheIsBypassed() {
+        closeView(factory);
+        assertThat(entities.find(Price.class, 1).cents).isZero();
+        SERVER.query("update price set cents = 10");
+        assertThat(entities.find(Price.class, 1).cents).isZero();
+
+        work.inTransaction(() -> assertThat(entities.find(Price.class, 1).cents).isEqualTo(10));
+        SERVER.query("update price set cents = 20");
+        openInView(factory);
+        work.locked(() -> assertThat(entities.find(Price.class, 1).cents).isEqualTo(20));
+    }
+
+    @Test
+    void sessionsOfAllFactoriesAreRefreshed() {
+        var second = new LocalContainerEntityManagerFactoryBean();
+        second.setDataSource(SERVER.dataSource());
+        second.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+        second.setManagedTypes(PersistenceManagedTypes.of(Price.class.getName()));
+        second.setJpaPropertyMap(Map.of("hibernate.cache.use_second_level_cache", false));
+        second.afterPropertiesSet();
+        EntityManagerFactory other = requireNonNull(second.getObject());
+        openInView(other);
+        try {
+            List<Price> prices = List.of(
+                    entities.find(Price.class, 1),
+                    SharedEntityManagerCreator.createSharedEntityManager(other).find(Price.class, 1));
+            SERVER.query("update price set cents = 10");
+            work.locked(() -> assertThat(prices).allMatch(price -> price.cents == 10));
+        } finally {
+            closeView(other);
+            second.destroy();
+        }
+    }
+
+    @Test
+    void fallbackCanLoadLazily() throws InterruptedException {
+        try (LockLease other = APPLICATION.getBean(Quorate.class).lock("d").acquire()) {
+            assertThat(work.increment(cart())).isEqualTo(-1);
+            assertThat(other.isHeld()).isTrue();
+        }
+    }
+
+    @Test
+    void schemaOfTheRequestsConnectionIsNotLostInSilence() {
+        // The pool resets the schema when it gets the connection back.
+        transaction.executeWithoutResult(
+                status -> entities.unwrap(Session.class).doWork(connection -> connection.setSchema("quorate")));
+        assertRefused(() -> work.locked(() -> {}), "led to shop.quorate");
+    }
+
+    @Test
+    void snapshotFromBeforeTheLockIsRefused() {
+        transaction.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+        transaction.executeWithoutResult(status -> work.inTransaction(() -> cart().total++));
+        assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
+                    entities.find(Item.class, 1);
+                    work.inOwnTransaction(() -> cart().total++);
+                    assertRefused(() -> work.inTransaction(() -> cart().total++), "above READ COMMITTED");
+                }))
+                .isInstanceOf(UnexpectedRollbackException.class);
+        assertTotal(2);
+    }
+
+    @Test
+    void myBatisReadsCurrentData() throws Exception {
+        SqlSessionFactoryBean myBatis = new SqlSessionFactoryBean();
+        myBatis.setDataSource(APPLICATION.getBean(DataSource.class));
+        SqlSessionTemplate session = new SqlSessionTemplate(myBatis.getObject());
+        session.getConfiguration().addMapper(Totals.class);
+        Totals totals = session.getMapper(Totals.class);
+        transaction.executeWithoutResult(status -> {
+            assertThat(totals.total()).isZero();
+            addTenElsewhere();
+            work.locked(() -> assertThat(totals.total()).isEqualTo(10));
+        });
+    }
+}
