@@ -619,6 +619,7 @@
         <module>testing/kotlin</module>
         <module>samples/basics</module>
         <module>samples/testing</module>
+        <module>samples/clinic</module>
         <module>samples/shop</module>
         <module>benchmarks</module>
       </modules>

@@ -18,7 +18,6 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "io.quorate.samples.leader.LeaderOnlyJob",
             "io.quorate.samples.breaker.GuardedStore",
             "io.quorate.samples.breaker.ReconfiguredBreaker",
-            "io.quorate.samples.breaker.SharedBreaker",
             // Stamps entries for display.
             "io.quorate.samples.backend.MemoryTree");
     private static final Set<String> THREAD_OWNERS = Set.of(

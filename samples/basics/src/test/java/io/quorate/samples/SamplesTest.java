@@ -7,7 +7,6 @@ import io.quorate.samples.barrier.LoadTest;
 import io.quorate.samples.breaker.FirstBreaker;
 import io.quorate.samples.breaker.GuardedStore;
 import io.quorate.samples.breaker.ReconfiguredBreaker;
-import io.quorate.samples.breaker.SharedBreaker;
 import io.quorate.samples.config.FirstConfig;
 import io.quorate.samples.config.LiveConfiguration;
 import io.quorate.samples.config.SafeRollout;
@@ -251,13 +250,6 @@ final class SamplesTest {
     void rolloutWithdrawsAValueThatBreaksAnInstance() throws Exception {
         assertThat(Output.of(() -> SafeRollout.main(new String[0])))
                 .containsExactly("shop-1 is unhealthy: no payment succeeds", "2 of 2 instances run revision 1");
-    }
-
-    @ParameterizedTest
-    @MethodSource("backends")
-    void failuresOfOneInstanceSpareAnother(String uri) throws Exception {
-        assertThat(Output.of(() -> SharedBreaker.main(new String[] {uri})))
-                .containsExactly("ana: the call failed, the bank is down", "ben: no call, the breaker is OPEN");
     }
 
     @ParameterizedTest

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.samples.clinic;
+
+import org.jspecify.annotations.NullMarked;
