@@ -105,6 +105,9 @@ class PostgresConfiguration {
         try {
             return new TransactionFence(PostgresFence.of(quorate), dataSource);
         } catch (IllegalArgumentException e) {
+            if (OtherDatabase.of(dataSource).filter(OtherDatabase::isInMemory).isPresent()) {
+                return new TransactionFence(dataSource, (connection, lease) -> lease.ensureHeld());
+            }
             throw new StartException(
                     "The application uses a TransactionFence, but the backend of Quorate is not PostgreSQL.",
                     "Remove quorate.uri, so that Quorate uses the application's database. In a test on"

@@ -19,7 +19,8 @@ final class StartFailureAnalyzer implements FailureAnalyzer {
                 return new FailureAnalysis(
                         "Quorate cannot use its backend: " + cause.getMessage(),
                         "Start the backend, or correct its address in quorate.uri, in spring.datasource.url or in your"
-                                + " bean of type Backend. With quorate.start=lazily the application starts during an"
+                                + " bean of type Backend. Of several data sources, @QuorateDataSource chooses one."
+                                + " With quorate.start=lazily the application starts during an"
                                 + " outage, but gets no lock until the backend answers. For a test, add"
                                 + " io.quorate:quorate-backend-embedded and set quorate.uri=embedded:",
                         cause);

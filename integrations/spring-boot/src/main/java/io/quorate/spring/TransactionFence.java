@@ -24,12 +24,17 @@ import org.springframework.transaction.support.TransactionTemplate;
  * Protects the current Spring transaction with a lease: the transaction commits before the next holder gets the lease,
  * or not at all. See {@link PostgresFence}.
  *
- * <p>The starter has a bean of this type if the application has a data source and {@code quorate-backend-postgres}.
- * Thread-safe.
+ * <p>The starter has a bean of this type if the application has a data source and {@code quorate-backend-postgres}. On
+ * the in-memory database of a test, only the client checks the lease. Thread-safe.
  */
 public final class TransactionFence {
 
-    private final PostgresFence fence;
+    /** Makes the transaction of a connection depend on a lease. */
+    interface Protection {
+        void protect(Connection connection, Lease lease) throws SQLException;
+    }
+
+    private final Protection fence;
     private final DataSource dataSource;
 
     /**
@@ -37,7 +42,11 @@ public final class TransactionFence {
      * {@link PostgresFence#withIdleTimeout}.
      */
     public TransactionFence(PostgresFence fence, DataSource dataSource) {
-        this.fence = requireNonNull(fence, "fence");
+        this(dataSource, requireNonNull(fence, "fence")::protect);
+    }
+
+    TransactionFence(DataSource dataSource, Protection fence) {
+        this.fence = fence;
         // Transaction managers bind their connections to the data source behind this proxy.
         this.dataSource = requireNonNull(
                 dataSource instanceof TransactionAwareDataSourceProxy proxy ? proxy.getTargetDataSource() : dataSource,

@@ -1,8 +1,11 @@
 package io.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.support.postgres.PostgresServer;
 import java.nio.file.Path;
@@ -27,6 +30,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The backend that an application gets for its data sources, properties and environment variables. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -64,6 +69,22 @@ final class BackendChoiceTest {
         assertLocksOn("embedded:", on(H2).withPropertyValues("quorate.postgres.schema=a", "quorate.start=" + start));
 
         assertThat(log).containsPattern("WARN.*private backend, chosen by the in-memory data source");
+    }
+
+    @Test
+    void fenceOnADatabaseInMemoryChecksTheLease() {
+        on(H2).run(context -> {
+            TransactionFence fence = context.getBean(TransactionFence.class);
+            TransactionTemplate transaction =
+                    new TransactionTemplate(new JdbcTransactionManager(context.getBean(DataSource.class)));
+            LockLease lease = context.getBean(Quorate.class).lock("a").acquire();
+            transaction.executeWithoutResult(status -> fence.protect(lease));
+
+            lease.close();
+
+            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> fence.protect(lease)))
+                    .isInstanceOf(OwnershipLostException.class);
+        });
     }
 
     @Test

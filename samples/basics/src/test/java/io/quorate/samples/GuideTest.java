@@ -182,6 +182,14 @@ final class GuideTest {
     }
 
     @Test
+    void everyTestedStackLinksItsTest() {
+        assertThat(rows(Page.read(Page.DOCS.resolve("existing-application.md"))))
+                .filteredOn(row -> row.get(1).matches(" \\[?tested.*"))
+                .isNotEmpty()
+                .allMatch(row -> row.get(1).matches(".*Test\\.(java|kt)\\)"));
+    }
+
+    @Test
     void everyRowLinksATestOrABenchmark() {
         assertThat(rows(promises))
                 .filteredOn(row -> !row.get(1).matches(".*(\\.java\\)|\\(benchmarks\\.md#).*"))

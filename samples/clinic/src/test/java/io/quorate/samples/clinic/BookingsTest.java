@@ -8,7 +8,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.transaction.annotation.Transactional;
 
 /** An ordinary test on H2, in a transaction that rolls back. */
-@SpringBootTest(properties = {"spring.datasource.url=jdbc:h2:mem:clinic", "quorate.uri=embedded:"})
+@SpringBootTest(properties = "spring.datasource.url=jdbc:h2:mem:clinic")
 @Transactional
 final class BookingsTest {
 
