@@ -5,6 +5,10 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer.UNFETCHED_PROPERTY;
 
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.temporal.ChronoField;
+import java.time.temporal.ChronoUnit;
+import java.time.temporal.Temporal;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -30,6 +34,10 @@ import org.springframework.util.ObjectUtils;
 /** Compares the values of entity attributes by their stored form, even if they belong to different sessions. */
 final class AttributeValues {
 
+    /** Hibernate may report even these as mutable, if they are embedded or have a converter. */
+    private static final List<Class<?>> IMMUTABLE =
+            List.of(String.class, Number.class, Boolean.class, Enum.class, Temporal.class, Record.class);
+
     private final SharedSessionContractImplementor session;
 
     AttributeValues(SharedSessionContractImplementor session) {
@@ -50,7 +58,41 @@ final class AttributeValues {
                             component.getPropertyValue(loaded, i),
                             component.getPropertyValue(fresh, i)));
         }
-        return !stored(type, original(loaded)).equals(stored(type, fresh));
+        return !isRoundedTime(loaded, fresh) && !stored(type, original(loaded)).equals(stored(type, fresh));
+    }
+
+    /** The session remembers the nanoseconds that it has written, but most databases store only microseconds. */
+    private static boolean isRoundedTime(@Nullable Object loaded, @Nullable Object fresh) {
+        return loaded instanceof Temporal written
+                && fresh instanceof Temporal read
+                && written.isSupported(ChronoField.NANO_OF_SECOND)
+                && written.get(ChronoField.NANO_OF_SECOND) % 1_000 != 0
+                && Duration.between(written, read).abs().compareTo(ChronoUnit.MICROS.getDuration()) < 0;
+    }
+
+    /** Returns the objects of a value through which the application can change it. Entities are not among them. */
+    Stream<Object> mutableParts(Type type, @Nullable Object value) {
+        if (value == null || isUnknown(value) || IMMUTABLE.stream().anyMatch(each -> each.isInstance(value))) {
+            return Stream.empty();
+        }
+        if (type instanceof ComponentType component) {
+            return Stream.concat(
+                    Stream.of(value),
+                    parts(component)
+                            .boxed()
+                            .flatMap(i ->
+                                    mutableParts(component.getSubtypes()[i], component.getPropertyValue(value, i))));
+        }
+        if (type instanceof CollectionType collection && Hibernate.isInitialized(value)) {
+            Type element = collection.getElementType(session.getFactory());
+            Collection<?> all = value instanceof Map<?, ?> map ? map.values() : asCollection(value);
+            return Stream.concat(Stream.of(value), all.stream().flatMap(each -> mutableParts(element, each)));
+        }
+        return type.isMutable() ? Stream.of(value) : Stream.empty();
+    }
+
+    private static Collection<?> asCollection(Object value) {
+        return value instanceof Collection<?> given ? given : Arrays.asList(ObjectUtils.toObjectArray(value));
     }
 
     /** Returns whether the application has changed a value since the session loaded or wrote it. */
@@ -141,8 +183,7 @@ final class AttributeValues {
                     .map(each -> List.of(
                             stored(persister.getIndexType(), each.getKey()), stored(element, each.getValue()))));
         }
-        Collection<?> all =
-                value instanceof Collection<?> given ? given : Arrays.asList(ObjectUtils.toObjectArray(value));
+        Collection<?> all = asCollection(value);
         Stream<Object> elements = all.stream().map(each -> stored(element, each));
         return persister.hasIndex() && !all.isEmpty() ? elements.toList() : unordered(elements);
     }

@@ -3,10 +3,10 @@ package io.quorate.spring;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.hibernate.CacheMode;
 import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
@@ -36,11 +36,21 @@ final class EntityRefresh {
 
     void run(@Nullable Object[] arguments) {
         List<LoadedEntity> entities = session.doReturningWork(this::compareWithRows);
+        if (entities.stream().allMatch(LoadedEntity::isCurrent)) {
+            return;
+        }
+        Set<Object> passed = PassedObjects.of(arguments);
         for (LoadedEntity entity : entities) {
             if (entity.hasConflict()) {
                 throw refuse(entity, "was changed both by the caller, before the lock, and in the database");
             }
-            if (entity.isDeleted() && Arrays.stream(arguments).anyMatch(entity::is)) {
+            if (entity.failsOptimisticLock()) {
+                throw refuse(entity, "has an optimistic lock of the caller, but was changed in the database");
+            }
+            if (entity.outdatedParts().anyMatch(passed::contains)) {
+                throw refuse(entity, "was changed in the database, and an argument is an outdated part of it");
+            }
+            if (entity.isDeleted() && entity.isIn(passed)) {
                 throw refuse(entity, "is an argument, but its row was deleted");
             }
         }

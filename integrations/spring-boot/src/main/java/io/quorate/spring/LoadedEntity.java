@@ -6,6 +6,7 @@ import jakarta.persistence.EntityListeners;
 import jakarta.persistence.PostLoad;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
@@ -61,9 +62,27 @@ final class LoadedEntity {
         return entry.getId();
     }
 
-    @SuppressWarnings("ReferenceEquality") // An entity's own equals() may accept other instances.
-    boolean is(@Nullable Object other) {
-        return Hibernate.isInitialized(other) && Hibernate.unproxy(other) == entity;
+    boolean isIn(Set<Object> objects) {
+        return objects.contains(entity);
+    }
+
+    boolean isCurrent() {
+        return !deleted && newer.isEmpty();
+    }
+
+    /** Returns whether Hibernate would refuse the commit. An update would hide the newer version from its check. */
+    boolean failsOptimisticLock() {
+        LockMode mode = entry.getLockMode();
+        return (mode == LockMode.OPTIMISTIC || mode == LockMode.OPTIMISTIC_FORCE_INCREMENT)
+                && (deleted || newer.keySet().stream().anyMatch(this::isVersion));
+    }
+
+    /** Returns the objects that an update separates from the entity. Hibernate would ignore writes to them. */
+    Stream<Object> outdatedParts() {
+        return IntStream.range(0, types.length)
+                .filter(i -> deleted || newer.containsKey(i))
+                .boxed()
+                .flatMap(i -> values.mutableParts(types[i], current[i]));
     }
 
     boolean isDeleted() {
@@ -97,7 +116,7 @@ final class LoadedEntity {
         return (deleted || !canCopy()) && hasPendingChange();
     }
 
-    /** Prefers to copy values, because a reload replaces collections to which the caller may refer. */
+    /** Prefers to copy values, because a reload takes a query and discards pending changes. */
     void update() {
         if (newer.isEmpty()) {
             return;
@@ -128,7 +147,10 @@ final class LoadedEntity {
         LockMode lockMode = entry.getLockMode();
         boolean readOnly = entry.isReadOnly();
         context.removeEntityHolder(key);
-        new EvictVisitor((EventSource) session, entity).processEntityPropertyValues(current, types);
+        // The load reuses the collections that stay in the session.
+        Object[] outdated = new Object[types.length];
+        newer.keySet().forEach(index -> outdated[index] = current[index]);
+        new EvictVisitor((EventSource) session, entity).processEntityPropertyValues(outdated, types);
         context.removeEntry(entity);
 
         UnresolvableObjectException.throwIfNull(persister.load(id, entity, LockMode.NONE, session), id, name());
@@ -137,6 +159,21 @@ final class LoadedEntity {
         }
         context.getEntry(entity).setLockMode(lockMode);
         session.setReadOnly(entity, readOnly);
+        restoreUnchangedValues();
+    }
+
+    /** Puts back embedded and other mutable values, because the caller may still write to them. */
+    private void restoreUnchangedValues() {
+        Object[] reloaded = persister.getValues(entity);
+        for (int i = 0; i < types.length; i++) {
+            // The row may have changed again since the first comparison.
+            if (!newer.containsKey(i)
+                    && !types[i].isAssociationType()
+                    && values.mutableParts(types[i], current[i]).findAny().isPresent()
+                    && !values.isStale(types[i], current[i], reloaded[i])) {
+                persister.setValue(entity, i, current[i]);
+            }
+        }
     }
 
     private boolean canCopy() {

@@ -21,6 +21,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
 import jakarta.persistence.Lob;
+import jakarta.persistence.LockModeType;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.PostLoad;
@@ -32,7 +33,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Select;
 import org.hibernate.Hibernate;
@@ -43,6 +46,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.boot.WebApplicationType;
@@ -162,6 +167,8 @@ final class EarlierReadsTest {
         }
     }
 
+    record Command(Object target) {}
+
     interface Totals {
         @Select("select total from cart")
         int total();
@@ -190,6 +197,9 @@ final class EarlierReadsTest {
         public int increment(Cart cart) {
             return ++cart.total;
         }
+
+        @Locked("e")
+        public void accept(Object argument) {}
 
         public int busy(Cart cart) {
             return -cart.tags.size();
@@ -400,6 +410,85 @@ final class EarlierReadsTest {
         item.amount++;
         SERVER.query("update item set version = version + 1");
         assertRefused(() -> work.inTransaction(() -> {}), "was changed both");
+    }
+
+    @Test
+    void unchangedPartsStillBelongToARefreshedEntity() {
+        Cart cart = cart();
+        Address address = cart.address;
+        StringBuilder text = cart.withoutEquals;
+        List<Item> eager = cart.items;
+        Map<String, Integer> lazy = cart.options;
+        Hibernate.initialize(cart.tags);
+        SERVER.query("update cart_tags set tags = 'old'");
+
+        work.accept(List.of(address, text, eager, lazy));
+        work.inTransaction(() -> {
+            address.city = "Rome";
+            text.append('s');
+            eager.remove(0);
+            lazy.put("wrap", 2);
+        });
+
+        assertThat(SERVER.query("select city || without_equals from cart")).isEqualTo("Rometexts");
+        assertThat(SERVER.query("select count(*) from item")).isEqualTo("0");
+        assertThat(SERVER.query("select options from cart_options")).isEqualTo("2");
+        assertThat(cart.tags).containsExactly("old");
+    }
+
+    @Test
+    void outdatedPartOfAnEntityIsRefusedAsAnArgument() {
+        Map<String, Function<Cart, Object>> parts = Map.of(
+                "update cart set city = 'Rome'", cart -> cart.address,
+                "update cart set without_equals = 'new'", cart -> cart.withoutEquals,
+                "delete from cart_tags", cart -> cart.tags);
+        parts.forEach((change, part) -> {
+            Object argument = part.apply(cart());
+            Hibernate.initialize(argument);
+            SERVER.query(change);
+            assertRefused(() -> work.accept(argument), "an argument is an outdated part of it");
+        });
+    }
+
+    @Test
+    void simpleValueAndChildEntityAreValidArguments() {
+        Cart cart = cart();
+        SERVER.query(
+                "update cart set note = 'new'; insert into item (id, version, amount, cart_id) values (2, 0, 1, 1)");
+        work.accept(List.of(cart.note, cart.items.get(0)));
+        assertThat(cart.items).hasSize(2);
+    }
+
+    @Test
+    void deletedEntityInsideAnArgumentIsRefused() {
+        // A save() of the detached entity would insert its row again.
+        Object[] prices = {Optional.of(entities.find(Price.class, 1))};
+        SERVER.query("delete from price");
+        assertRefused(() -> work.accept(new Command(List.of(Map.of("prices", prices)))), "its row was deleted");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OPTIMISTIC", "OPTIMISTIC_FORCE_INCREMENT"})
+    void refreshDoesNotDefeatAnOptimisticLock(LockModeType mode) {
+        assertRefused(
+                () -> transaction.executeWithoutResult(status -> {
+                    entities.find(Item.class, 1, mode);
+                    SERVER.query("update item set version = version + 1");
+                    work.inTransaction(() -> cart().total++);
+                }),
+                "has an optimistic lock");
+        assertTotal(0);
+    }
+
+    @Test
+    void roundedTimeIsNoChangeOfAnotherWriter() {
+        Cart cart = cart();
+        transaction.executeWithoutResult(status -> cart.created = Instant.ofEpochSecond(2, 1_789));
+        cart.created = Instant.ofEpochSecond(3, 1_789);
+        assertThat(work.increment(cart)).isOne();
+
+        SERVER.query("update cart set created = created + interval '1 microsecond'");
+        work.locked(() -> assertThat(cart.created).isEqualTo(Instant.ofEpochSecond(3, 3_000)));
     }
 
     @Test
