@@ -23,7 +23,14 @@ record OtherDatabase(String product, boolean isInMemory) {
     /** Does not match a server that keeps its data in memory, such as {@code jdbc:h2:tcp://host/mem:shop}. */
     private static final Pattern IN_MEMORY = Pattern.compile("jdbc:(h2:mem|hsqldb:mem|derby:memory|sqlite::memory):.*");
 
-    /** Asks the database. Returns empty if it is PostgreSQL or does not answer. */
+    /** The message of Spring's routing data source, which may be hidden behind proxies. */
+    private static final String NO_DEFAULT_TARGET = "Cannot determine target DataSource for lookup key [null]";
+
+    /**
+     * Asks the database. Returns empty if it is PostgreSQL or does not answer.
+     *
+     * @throws StartException if the data source routes to no database
+     */
     static Optional<OtherDatabase> of(DataSource dataSource) {
         try (Connection connection = dataSource.getConnection()) {
             DatabaseMetaData database = connection.getMetaData();
@@ -34,6 +41,12 @@ record OtherDatabase(String product, boolean isInMemory) {
                     ? Optional.empty()
                     : Optional.of(new OtherDatabase(product, isInMemory));
         } catch (SQLException | RuntimeException e) {
+            if (NO_DEFAULT_TARGET.equals(e.getMessage())) {
+                throw new StartException(
+                        "Quorate connects outside of requests, where the routing data source has no target.",
+                        "Give it a default target, or add a PostgreSQL data source with @QuorateDataSource.",
+                        e);
+            }
             // The backend tries again, and reports the failure without its passwords.
             return Optional.empty();
         }

@@ -52,6 +52,17 @@ class PostgresConfiguration {
                     null);
         }
         DataSource dataSource = choose(marked, all);
+        if (context.getEnvironment().containsProperty("spring.datasource.url")
+                && context.getBeanNamesForType(DataSource.class).length == 1
+                && marked.getIfAvailable() != null
+                && dataSource.equals(all.getIfUnique())) {
+            throw new StartException(
+                    "The @QuorateDataSource bean replaces the data source that Spring Boot creates for"
+                            + " spring.datasource.url, so the application would keep its data in Quorate's database.",
+                    "Declare it with @Bean(defaultCandidate = false). If both should share one data source, remove"
+                            + " @QuorateDataSource.",
+                    null);
+        }
         Backend backend = PostgresBackend.create(dataSource, optionsOf(properties.postgres()));
         // A lazy start must not wait for a server that is down.
         boolean trustsUrl =

@@ -30,6 +30,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -152,6 +153,28 @@ final class BackendChoiceTest {
                         .withBean(
                                 DataSource.class, () -> new DriverManagerDataSource(H2), bean -> bean.setPrimary(true))
                         .withUserConfiguration(marked));
+    }
+
+    @Test
+    void markedDataSourceMustNotReplaceTheApplications() {
+        String url = "spring.datasource.url=" + H2;
+        assertFails(
+                application.withUserConfiguration(Marked.class).withPropertyValues(url), "defaultCandidate = false");
+        assertLocksOn("postgresql:", application.withUserConfiguration(Marked.class));
+        assertLocksOn(
+                "postgresql:",
+                application.withUserConfiguration(MarkedAndHidden.class).withPropertyValues(url));
+        assertLocksOn("postgresql:", on(H2).withUserConfiguration(Marked.class).withPropertyValues(url));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wait", "lazily"})
+    void routingWithoutADefaultTargetNamesTheRemedy(String start) {
+        IsolationLevelDataSourceRouter router = new IsolationLevelDataSourceRouter();
+        router.setTargetDataSources(Map.of("ISOLATION_SERIALIZABLE", SERVER.dataSource()));
+        assertFails(
+                application.withBean(DataSource.class, () -> router).withPropertyValues("quorate.start=" + start),
+                "Give it a default target");
     }
 
     @Test
