@@ -4,6 +4,7 @@ import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Backend;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -12,6 +13,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.util.ClassUtils;
 
 /** Keeps an application from using another backend than its developer thinks. */
 final class BackendChoice {
@@ -32,9 +34,14 @@ final class BackendChoice {
                 "To use the application's PostgreSQL, add io.quorate:quorate-backend-postgres and define a DataSource."
                         + " Otherwise set quorate.uri, for example to zookeeper://host1:2181,host2:2181/shop,"
                         + " or set quorate.member.addresses if the instances of this application are their own quorum."
-                        + " For a single instance and for tests, quorate.uri=embedded: is enough."
+                        + " For a single instance and for tests, add io.quorate:quorate-backend-embedded and set"
+                        + " quorate.uri=embedded: in their properties."
                         + " To switch Quorate off, set quorate.enabled=false.",
                 null);
+    }
+
+    static boolean hasEngine(@Nullable ClassLoader loader) {
+        return ClassUtils.isPresent("io.quorate.embedded.EmbeddedEnsemble", loader);
     }
 
     static boolean isPrivate(Backend backend) {
@@ -102,7 +109,7 @@ final class BackendChoice {
     }
 
     /** Looks at the stack, because some applications also have a test framework on their class path in production. */
-    private static boolean isTest() {
+    static boolean isTest() {
         return StackWalker.getInstance()
                 .walk(frames ->
                         frames.anyMatch(frame -> TEST_FRAMEWORKS.stream().anyMatch(frame.getClassName()::startsWith)));

@@ -25,6 +25,7 @@ final class EarlierReads {
     private final boolean hasJpa = LeasedCalls.isPresent("org.springframework.orm.jpa.EntityManagerHolder");
     private final boolean hasHibernate = hasJpa && LeasedCalls.isPresent("org.hibernate.Session");
     private final boolean hasMyBatis = LeasedCalls.isPresent("org.mybatis.spring.SqlSessionHolder");
+    private final @Nullable DetachedArguments detached = hasHibernate ? new DetachedArguments() : null;
 
     /** Returns idle connections to their pools. The result refreshes the earlier reads; run it under the lock. */
     Runnable beforeLock(Method method, @Nullable Object[] arguments) {
@@ -40,6 +41,9 @@ final class EarlierReads {
                 }
                 steps.add(new HibernateSession(holder).beforeLock(method, arguments));
             }
+        }
+        if (detached != null) {
+            detached.check(method, arguments, bound(EntityManagerHolder.class));
         }
         if (hasMyBatis) {
             for (SqlSessionHolder holder : bound(SqlSessionHolder.class)) {

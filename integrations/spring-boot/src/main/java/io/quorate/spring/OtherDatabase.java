@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ClassUtils;
 
 /**
  * A database that is not PostgreSQL, such as the H2 of a test.
@@ -17,8 +16,6 @@ import org.springframework.util.ClassUtils;
  * @param isInMemory whether it lives in this process, so that no other instance shares its data
  */
 record OtherDatabase(String product, boolean isInMemory) {
-
-    private static final String ENGINE = "io.quorate.embedded.EmbeddedEnsemble";
 
     /** Does not match a server that keeps its data in memory, such as {@code jdbc:h2:tcp://host/mem:shop}. */
     private static final Pattern IN_MEMORY = Pattern.compile("jdbc:(h2:mem|hsqldb:mem|derby:memory|sqlite::memory):.*");
@@ -68,7 +65,7 @@ record OtherDatabase(String product, boolean isInMemory) {
                             + " io.quorate:quorate-backend-embedded and set quorate.uri=embedded:",
                     null);
         }
-        if (!ClassUtils.isPresent(ENGINE, loader)) {
+        if (!BackendChoice.hasEngine(loader)) {
             throw new StartException(
                     problem + " in memory.",
                     "For tests and local starts, add the dependency io.quorate:quorate-backend-embedded with the scope"

@@ -6,6 +6,7 @@ import io.quorate.postgres.PostgresBackend;
 import io.quorate.postgres.PostgresFence;
 import io.quorate.postgres.PostgresOptions;
 import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
 import io.quorate.spring.QuorateProperties.Start;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -47,13 +48,22 @@ class PostgresConfiguration {
             ApplicationContext context) {
         if (namesOtherBackend(context.getEnvironment())) {
             throw new StartException(
-                    "quorate.uri or quorate.member is set, but the application was built ahead of time for its data source.",
+                    "quorate.uri or quorate.member is set, but the application was built ahead of time"
+                            + " for its data source.",
                     "Remove the property, or set it during the build, too.",
                     null);
         }
+        int dataSources = context.getBeanNamesForType(DataSource.class).length;
+        if (dataSources == 0
+                && all.stream().findAny().isEmpty()
+                && BackendChoice.isTest()
+                && BackendChoice.hasEngine(context.getClassLoader())) {
+            // The test has excluded the application's database.
+            return Backends.create(BackendChoice.PRIVATE);
+        }
         DataSource dataSource = choose(marked, all);
         if (context.getEnvironment().containsProperty("spring.datasource.url")
-                && context.getBeanNamesForType(DataSource.class).length == 1
+                && dataSources == 1
                 && marked.getIfAvailable() != null
                 && dataSource.equals(all.getIfUnique())) {
             throw new StartException(

@@ -141,7 +141,7 @@ public final class QuorateAutoConfiguration {
 
     private static String sourceOf(Backend backend, BeanFactory beans, Environment environment) {
         if (beans.containsBean(PostgresConfiguration.BACKEND)) {
-            return BackendChoice.isPrivate(backend) ? "the in-memory data source" : "the data source";
+            return BackendChoice.isPrivate(backend) ? "the lack of a shared database" : "the data source";
         }
         if (beans.containsBean("quorateConnectionDetails")) {
             return BackendChoice.originOf("quorate.uri", environment);

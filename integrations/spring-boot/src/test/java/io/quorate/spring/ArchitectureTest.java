@@ -27,7 +27,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.quorate.spi..",
                 "io.quorate.internal",
                 "io.quorate.spring..",
-                "jakarta.persistence",
+                "jakarta.persistence..",
                 "jakarta.validation",
                 "javax.lang.model.element",
                 "javax.sql",

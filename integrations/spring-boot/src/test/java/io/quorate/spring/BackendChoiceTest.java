@@ -69,7 +69,7 @@ final class BackendChoiceTest {
     void databaseInMemoryGetsAPrivateBackendAndAWarning(String start, CapturedOutput log) {
         assertLocksOn("embedded:", on(H2).withPropertyValues("quorate.postgres.schema=a", "quorate.start=" + start));
 
-        assertThat(log).containsPattern("WARN.*private backend, chosen by the in-memory data source");
+        assertThat(log).containsPattern("WARN.*private backend, chosen by the lack of a shared database");
     }
 
     @Test
@@ -86,6 +86,12 @@ final class BackendChoiceTest {
             assertThatThrownBy(() -> transaction.executeWithoutResult(status -> fence.protect(lease)))
                     .isInstanceOf(OwnershipLostException.class);
         });
+    }
+
+    @Test
+    void onlyATestRunsWithoutADatabase() {
+        assertLocksOn("embedded:", application);
+        outsideOfATest(() -> assertFails(application, "quorate.uri is missing"));
     }
 
     @Test
@@ -198,8 +204,7 @@ final class BackendChoiceTest {
         ApplicationContextRunner production =
                 with("QUORATE_URI", SERVER.uri(), application.withPropertyValues("quorate.uri=embedded:"));
 
-        CompletableFuture.runAsync(() -> assertLocksOn("postgresql:", production), main -> new Thread(main).start())
-                .join();
+        outsideOfATest(() -> assertLocksOn("postgresql:", production));
 
         assertThat(log).containsPattern("chosen by quorate.uri .*QUORATE_URI");
     }
@@ -213,6 +218,10 @@ final class BackendChoiceTest {
     void testMayReplaceTheBackendAndKeepItsProperties() {
         assertLocksOn(
                 "embedded:", application.withPropertyValues("quorate.uri=embedded:", "quorate.postgres.schema=a"));
+    }
+
+    private static void outsideOfATest(Runnable start) {
+        CompletableFuture.runAsync(start, main -> new Thread(main).start()).join();
     }
 
     private ApplicationContextRunner on(String url) {

@@ -46,12 +46,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -201,6 +204,9 @@ final class EarlierReadsTest {
         @Locked("e")
         public void accept(Object argument) {}
 
+        @Locked("f")
+        public void review(Cart cart) {}
+
         public int busy(Cart cart) {
             return -cart.tags.size();
         }
@@ -264,6 +270,20 @@ final class EarlierReadsTest {
         assertThatThrownBy(call::run)
                 .isInstanceOf(ConcurrencyFailureException.class)
                 .hasMessageContaining(reason);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void detachedArgumentIsReportedOnce(CapturedOutput log) {
+        Cart cart = cart();
+        work.review(cart);
+        assertThat(log).doesNotContain("detached");
+        closeView(factory);
+
+        work.review(cart);
+        work.review(cart);
+
+        assertThat(log).containsOnlyOnce("review got a detached or new Cart");
     }
 
     @Test

@@ -137,11 +137,14 @@ final class QuorateAutoConfigurationTest {
             quorate.member.directory=data  | quorate.member.addresses is miss  | Correct that setting
             """)
     void failedStartSaysWhatToDo(String property, String problem, String advice) {
-        application.withPropertyValues(property).run(context -> {
-            FailureAnalysis analysis = analysis(context.getStartupFailure());
-            assertThat(analysis.getDescription()).contains(problem);
-            assertThat(analysis.getAction()).contains(advice);
-        });
+        application
+                .withClassLoader(new FilteredClassLoader("io.quorate.postgres"))
+                .withPropertyValues(property)
+                .run(context -> {
+                    FailureAnalysis analysis = analysis(context.getStartupFailure());
+                    assertThat(analysis.getDescription()).contains(problem);
+                    assertThat(analysis.getAction()).contains(advice);
+                });
     }
 
     static class TwoReports {
