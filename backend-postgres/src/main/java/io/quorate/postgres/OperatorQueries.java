@@ -29,9 +29,12 @@ import java.util.concurrent.TimeUnit;
 final class OperatorQueries {
 
     private static final String KIND = "postgresql";
+    private static final String STATUS =
+            "select *, case when obstacles <> '{}' then quorate.blockers() end as blockers from quorate.status()";
+    private static final String BLOCKERS = "select coalesce(quorate.blockers(), 'a table was locked')";
     private static final int MAX_WAITING = 100;
 
-    /** The age in transactions from which a snapshot slows locks noticeably. A lock cycle takes seven. */
+    /** The age in transactions from which a snapshot keeps megabytes of dead rows. A lock cycle takes four. */
     private static final int OLD_SNAPSHOT = 20_000;
 
     private interface Query<T> {
@@ -78,7 +81,15 @@ final class OperatorQueries {
             BackendView.Member server = BackendView.Member.of(KIND, isStandby ? Role.FOLLOWER : Role.STANDALONE);
             return new BackendView(KIND, !isStandby && database.options().createSchema(), List.of(server));
         }
-        return connection.queryRow(row -> view(row, latency), database.sql("select * from quorate.status()"));
+        try {
+            return connection.queryRow(row -> view(row, latency), database.sql(STATUS));
+        } catch (SQLException e) {
+            if (!SqlFailures.stateOf(e).equals(SqlFailures.LOCK_TIMEOUT)) {
+                throw e;
+            }
+            String blockers = connection.queryRow(row -> row.getString(1), database.sql(BLOCKERS));
+            throw new SQLException("no session can be renewed: " + blockers, SqlFailures.LOCK_TIMEOUT);
+        }
     }
 
     private static BackendView view(ResultSet row, Duration latency) throws SQLException {
@@ -91,10 +102,12 @@ final class OperatorQueries {
             alerts.add("after a failover or a restore, writes wait for " + row.getInt("longest_timeout_ms")
                     + " ms, until all leases of the former server have run out");
         }
+        alerts.addAll(List.of((String[]) row.getArray("obstacles").getArray()));
+        Optional.ofNullable(row.getString("blockers")).ifPresent(alerts::add);
         if (row.getInt("oldest_snapshot_age") > OLD_SNAPSHOT) {
             alerts.add(row.getString("oldest_snapshot_holder") + " holds a snapshot that is "
                     + row.getInt("oldest_snapshot_age")
-                    + " transactions old; locks get slower and the tables grow until it ends");
+                    + " transactions old; the tables grow until it ends");
         }
         Role primary = row.getInt("standbys") > 0 ? Role.LEADER : Role.STANDALONE;
         BackendView.Member server = new BackendView.Member(

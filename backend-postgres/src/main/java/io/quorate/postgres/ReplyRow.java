@@ -25,13 +25,14 @@ import java.util.stream.Stream;
  *
  * @param stamp the stamp of the renewal
  * @param longestTimeout the longest timeout of any session
+ * @param isQuarantined whether the writes wait because of a failover
  */
-record ReplyRow(Exchange.Reply reply, long stamp, Duration longestTimeout) {
+record ReplyRow(Exchange.Reply reply, long stamp, Duration longestTimeout, boolean isQuarantined) {
 
     /** Reads the row; empty if the session has expired. */
     static Optional<ReplyRow> read(ResultSet row, Exchange exchange) throws SQLException {
         String status = row.getString("status");
-        if (status.equals("expired")) {
+        if (row.getObject("revision") == null) {
             return Optional.empty();
         }
         Map<Key, Optional<Entry>> changes = new HashMap<>();
@@ -40,11 +41,14 @@ record ReplyRow(Exchange.Reply reply, long stamp, Duration longestTimeout) {
         readEntries(row, reads, changes);
 
         long revision = row.getLong("revision");
-        Exchange.Reply reply = status.equals("postponed")
+        Exchange.Reply reply = !status.equals("served")
                 ? Exchange.Reply.postponed(revision, changes)
                 : new Exchange.Reply(revision, results(row, exchange), reads, changes);
-        return Optional.of(
-                new ReplyRow(reply, row.getLong("stamp"), Duration.ofMillis(row.getInt("longest_timeout_ms"))));
+        return Optional.of(new ReplyRow(
+                reply,
+                row.getLong("stamp"),
+                Duration.ofMillis(row.getInt("longest_timeout_ms")),
+                status.equals("quarantined")));
     }
 
     private static void readEntries(ResultSet row, List<List<Entry>> reads, Map<Key, Optional<Entry>> changes)

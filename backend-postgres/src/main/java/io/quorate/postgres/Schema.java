@@ -13,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 
 /** Checks that a server can serve this release, and creates Quorate's tables if they are missing. */
@@ -110,8 +112,14 @@ final class Schema {
         }
     }
 
-    private static String script() {
-        try (InputStream script = requireNonNull(Schema.class.getResourceAsStream(SCRIPT), SCRIPT)) {
+    static String script() {
+        return Pattern.compile("(?m)^\\\\ir (.*)")
+                .matcher(read(SCRIPT))
+                .replaceAll(line -> Matcher.quoteReplacement(read("/db/quorate/" + line.group(1))));
+    }
+
+    private static String read(String file) {
+        try (InputStream script = requireNonNull(Schema.class.getResourceAsStream(file), file)) {
             return new String(script.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

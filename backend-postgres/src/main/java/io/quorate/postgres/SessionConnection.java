@@ -6,6 +6,7 @@ import io.quorate.SessionId;
 import io.quorate.spi.BackupSupport;
 import io.quorate.spi.Generation;
 import io.quorate.spi.SessionOptions;
+import io.quorate.spi.kit.BackendText;
 import io.quorate.spi.kit.Exchange;
 import io.quorate.spi.kit.KeyRange;
 import io.quorate.spi.kit.StoreConnection;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The connection of one session to the server. It borrows a new one from the data source after a failure.
@@ -28,9 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionConnection implements StoreConnection, Notifications.Subscriber, BackupSupport {
 
+    private static final Logger log = BackendText.logger(SessionConnection.class);
+
     private static final String OPEN = "call quorate.open_session(?, ?, ?, ?, null, null, null)";
-    private static final String EXCHANGE =
-            "call quorate.exchange(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?" + ", null".repeat(12) + ")";
+    private static final String EXCHANGE = "call quorate.exchange(?" + ", ?".repeat(13) + ", null".repeat(12) + ")";
     static final String END = "call quorate.end_session(?, ?, null)";
 
     /** The result of opening a session. The origin identifies the database. */
@@ -43,6 +46,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
     private final String origin;
     private final String exchangeSql;
     private final Duration usualTimeout;
+    private final int lockTimeoutMillis;
     private final Stamps stamps;
     private final Set<KeyRange> watched = new HashSet<>();
 
@@ -51,7 +55,11 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
 
     private long replyNanos;
     private Duration timeout;
-    private boolean wasPostponed;
+    private boolean isQuarantined;
+
+    /** The SQLSTATE of the error that keeps the present exchange from being served, or empty. */
+    private String failedWith = "";
+
     private volatile long seenRevision;
     private volatile boolean isWatching;
     private volatile @Nullable BorrowedConnection connection;
@@ -69,6 +77,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         this.exchangeSql = database.sql(EXCHANGE);
         this.usualTimeout = options.timeout().dividedBy(2);
         this.timeout = usualTimeout;
+        this.lockTimeoutMillis = (int) options.timeout().dividedBy(6).toMillis();
         this.stamps = new Stamps(database.ticker());
     }
 
@@ -142,7 +151,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         isWatching = !watched.isEmpty();
         ReplyRow row;
         try {
-            row = call(exchange).orElse(null);
+            row = callOrRenew(exchange).orElse(null);
         } catch (SQLException e) {
             throw failed(e);
         }
@@ -156,12 +165,32 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         replyNanos = database.ticker().nanos();
         stamp = row.stamp();
         timeout = usualTimeout;
-        wasPostponed = row.reply().postponed();
+        isQuarantined = row.isQuarantined();
         seenRevision = row.reply().revision();
         return row.reply();
     }
 
-    private Optional<ReplyRow> call(Exchange exchange) throws SQLException {
+    /** Renews the session if the server answers with an error, because that error may repeat for a long time. */
+    private Optional<ReplyRow> callOrRenew(Exchange exchange) throws SQLException {
+        try {
+            Optional<ReplyRow> row = call(exchange, null);
+            failedWith = "";
+            return row;
+        } catch (SQLException e) {
+            if (connection == null || !SqlFailures.leavesConnectionOpen(e) || isWrongServer(e)) {
+                throw e;
+            }
+            if (!failedWith.equals(SqlFailures.stateOf(e))) {
+                failedWith = SqlFailures.stateOf(e);
+                log.warn("Session {} repeats a request that PostgreSQL refused: {}", id, SqlFailures.describe(e));
+            }
+            Exchange renewal = new Exchange(
+                    exchange.number(), exchange.seenRevision(), Set.of(), Set.of(), List.of(), List.of(), false);
+            return call(renewal, SqlFailures.describe(e));
+        }
+    }
+
+    private Optional<ReplyRow> call(Exchange exchange, @Nullable String obstacle) throws SQLException {
         boolean isReconnecting = connection == null;
         BorrowedConnection connected = connected();
         if (isReconnecting && database.ticker().nanos() - replyNanos > usualTimeout.toNanos()) {
@@ -169,8 +198,8 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
             stamps.clear();
         }
         // The maintenance also ends the quarantine after a failover.
-        boolean maintains = exchange.maintenance() || wasPostponed;
-        Steps steps = new Steps(exchange);
+        boolean maintains = exchange.maintenance() || (isQuarantined && obstacle == null);
+        Steps steps = new Steps(exchange, failedWith.equals(SqlFailures.DISK_FULL));
         try (PreparedStatement call = connected.prepareOften(
                 exchangeSql,
                 id.value(),
@@ -178,8 +207,11 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
                 exchange.seenRevision(),
                 exchange.number(),
                 database.options().losslessFailover(),
+                lockTimeoutMillis,
+                obstacle,
                 maintains ? stamps.values() : null,
                 maintains ? stamps.agesMillis() : null,
+                exchange.writes().size(),
                 steps.actions(),
                 steps.keys(),
                 steps.values(),

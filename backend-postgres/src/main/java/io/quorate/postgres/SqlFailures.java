@@ -21,6 +21,9 @@ import org.postgresql.util.ServerErrorMessage;
  */
 final class SqlFailures {
 
+    static final String DISK_FULL = "53100";
+    static final String LOCK_TIMEOUT = "55P03";
+
     // The states that the schema raises.
     static final String LEASE_ENDED = "QR001";
     static final String STANDBY = "QR002";
@@ -55,8 +58,8 @@ final class SqlFailures {
                         Reason.NO_QUORUM,
                         "PostgreSQL is a standby, or the connection is read-only; connect to the primary");
             case NOT_REPLICATED -> unavailable(Reason.NO_QUORUM, "PostgreSQL did not confirm a commit: " + text);
-            case "53100" -> unavailable(Reason.STORAGE_FULL, "the disk of PostgreSQL is full: " + text);
-            case "53200", "53300", "55P03" -> unavailable(Reason.OVERLOADED, "PostgreSQL is overloaded: " + text);
+            case DISK_FULL -> unavailable(Reason.STORAGE_FULL, "the disk of PostgreSQL is full: " + text);
+            case "53200", "53300", LOCK_TIMEOUT -> unavailable(Reason.OVERLOADED, "PostgreSQL is overloaded: " + text);
             case OTHER_PRODUCT ->
                 unavailable(
                         Reason.UNREACHABLE,
@@ -79,6 +82,14 @@ final class SqlFailures {
                         cause instanceof SQLException sql ? Stream.ofNullable(sql.getSQLState()) : Stream.empty())
                 .findFirst()
                 .orElse("");
+    }
+
+    /** Returns whether the server has refused a statement, and waits for the next one. */
+    static boolean leavesConnectionOpen(SQLException failure) {
+        return !stateOf(failure).matches("(08|57P).*")
+                && causes(failure)
+                        .anyMatch(
+                                cause -> cause instanceof PSQLException known && known.getServerErrorMessage() != null);
     }
 
     /** Returns a failure and its causes. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   guard, delete        key             expected revision
  *   create, create owned key      value
  *   update               key      value  expected revision
- * enqueue                label    value  how many queues follow
+ * enqueue, full          label    value  how many queues follow
  *   queue                key             1 to list the tickets ahead
  * dequeue                ticket
  * read, read keys        key             depth
@@ -33,7 +33,11 @@ final class Steps {
 
     private final List<Step> steps = new ArrayList<>();
 
-    Steps(Exchange exchange) {
+    /** Whether the server refuses new tickets. It does not try them in a subtransaction, as it does with commits. */
+    private final boolean isDiskFull;
+
+    Steps(Exchange exchange, boolean isDiskFull) {
+        this.isDiskFull = isDiskFull;
         exchange.watched().forEach(range -> add("watch", range));
         exchange.unwatched().forEach(range -> add("unwatch", range));
         exchange.writes().forEach(this::add);
@@ -61,7 +65,7 @@ final class Steps {
             commit.ops().forEach(this::add);
         } else if (write instanceof Exchange.Write.Enqueue enqueue) {
             steps.add(new Step(
-                    "enqueue",
+                    isDiskFull ? "full" : "enqueue",
                     enqueue.label(),
                     enqueue.value(),
                     enqueue.queues().size()));

@@ -225,10 +225,9 @@ final class ConnectionsTest extends ServerTest {
     void crashBetweenTheTwoCommitsAppliesTheWriteOnce() throws Exception {
         Session session = session(server.dataSource(), LONG);
         server.query("""
-                create function pause() returns trigger language plpgsql as
-                    'begin perform pg_advisory_xact_lock(1); return new; end';
-                create trigger pause before update of stamp on quorate.sessions
-                    for each row execute function pause()""");
+                alter function quorate.commit_durably rename to original;
+                create function quorate.commit_durably(int) returns text language plpgsql as
+                    'begin perform pg_advisory_xact_lock(1); return quorate.original($1); end'""");
         for (boolean survives : List.of(false, true)) {
             execute(transaction(), "select pg_advisory_xact_lock(1)");
             CompletableFuture<CommitResult> write = session.commit(creating("a" + survives));

@@ -1,0 +1,28 @@
+create or replace function quorate.parent_of(p_key text) returns text language sql immutable as $$
+    select coalesce(nullif(left(p_key, -strpos(reverse(p_key), '/')), ''), '/')
+$$;
+
+-- Returns a key and all keys above it, from the bottom up.
+create or replace function quorate.lineage(p_key text) returns text[] language plpgsql immutable as $$
+declare
+    v_keys pg_catalog.text[] := array[p_key];
+begin
+    while p_key <> '/' loop
+        p_key := quorate.parent_of(p_key);
+        v_keys := v_keys || p_key;
+    end loop;
+    return v_keys;
+end $$;
+
+-- Returns the entries at and below a key, down to a depth as in "watches".
+create or replace function quorate.entries_in(p_key text, p_depth bigint)
+returns setof quorate.entries language sql stable as $$
+    select * from quorate.entries where key = p_key
+    union all
+    select * from quorate.entries where p_depth = 1 and parent = p_key
+        and created >= coalesce((select children_since from quorate.entries where key = p_key), 0)
+    union all
+    -- '0' is the character after '/'.
+    select * from quorate.entries
+    where p_depth = 2 and key > rtrim(p_key, '/') || '/' and key < rtrim(p_key, '/') || '0'
+$$;

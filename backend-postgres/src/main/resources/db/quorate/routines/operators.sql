@@ -1,0 +1,90 @@
+create or replace view quorate.keys as
+select e.key, encode(e.value, 'escape') as value, e.created, e.modified, e.created_at,
+    '0x' || to_hex(e.owner) as session, s.owner
+from quorate.entries e left join quorate.sessions s on s.id = e.owner;
+
+create or replace function quorate.list_sessions() returns table (id bigint, owner text, timeout_ms int)
+language sql stable security definer as $$
+    select id, owner, timeout_ms from quorate.current_sessions where not ended order by owner, id
+$$;
+
+-- Dead rows stay for a snapshot in this database or on a standby, and for a transaction that has written in any
+-- database. Each later snapshot is as old as that transaction, so the transaction comes first.
+create or replace view quorate.oldest_snapshot as
+select age(backend_xid) as age, 1 as rank, 'process ' || pid || ' in the database ' || datname as holder
+from pg_stat_activity
+union all
+select age(transaction), 1, 'the prepared transaction ' || quote_literal(gid) from pg_prepared_xacts
+union all
+select age(xmin), 2, 'the replication slot ' || slot_name from pg_replication_slots
+union all
+select age(backend_xmin), 3, 'process ' || pid from pg_stat_activity
+where (datname = current_database() or datname is null) and pid not in (select pid from pg_stat_progress_vacuum)
+order by age desc nulls last, rank limit 1;
+
+-- Names the transactions whose locks can keep a session waiting. It reads none of the tables, which may be locked.
+create or replace function quorate.blockers() returns text language sql security definer as $$
+    with locks as materialized (select * from pg_locks),
+    blockers as (
+        select distinct coalesce('process ' || l.pid, 'the prepared transaction ' || (
+                select min(quote_literal(gid)) from pg_prepared_xacts join locks own on own.transactionid = transaction
+                where own.virtualtransaction = l.virtualtransaction))
+            || case when granted then ' holds a lock on '
+                else ' waits behind process ' || array_to_string(pg_blocking_pids(l.pid), ' and ') || ' to lock ' end
+            || coalesce('the table ' || relname, 'notifications') as description
+        from locks l
+        left join pg_class c on c.oid = l.relation and c.relnamespace = 'quorate'::regnamespace and c.relkind = 'r'
+            and l.database = (select oid from pg_database where datname = current_database())
+        left join pg_stat_activity a on a.pid = l.pid
+        where (relname <> 'fences' or locktype = 'object' and classid = 'pg_database'::regclass and objid = 0)
+            and mode not in ('AccessShareLock', 'ShareUpdateExclusiveLock')
+            and (granted or relname is not null and mode not like 'Row%')
+            and (query like 'call %.exchange(%' and wait_event is distinct from 'SyncRep') is not true
+        limit 5)
+    select string_agg(description, ', ') from blockers
+$$;
+
+create or replace function quorate.status(out standby boolean, out standbys int, out epoch int, out quarantined boolean,
+    out longest_timeout_ms int, out sessions int, out connections int, out oldest_snapshot_age int,
+    out oldest_snapshot_holder text, out obstacles text[])
+language sql stable security definer set lock_timeout = '1s' as $$
+    select pg_is_in_recovery(), (select count(*)::int from pg_stat_replication), epoch, quarantined, longest_timeout_ms,
+        (select count(*)::int from quorate.current_sessions where not ended),
+        (select count(*)::int from quorate.current_sessions
+            where not ended and pid in (select pid from pg_stat_activity)),
+        oldest.age, oldest.holder,
+        array(select 'the session of ' || owner || ' has to wait: ' || obstacle from quorate.current_sessions
+            where obstacle is not null and quorate.is_over(blocked_at, 1000) order by blocked_at limit 3)
+    from quorate.current_head, quorate.oldest_snapshot oldest
+$$;
+
+-- Deletes a key with everything below it, notifies the watchers, and returns the number of entries. A plain DELETE
+-- would bypass the watches. Commit at once: all other writes wait until then.
+create or replace function quorate.delete_key(p_key text) returns int language plpgsql security definer as $$
+declare
+    v_revision bigint;
+    v_keys pg_catalog.text[];
+begin
+    if p_key is null or p_key !~ '^(/[^/]+)+$' then
+        raise 'a key has the form /first/second' using errcode = 'invalid_parameter_value';
+    end if;
+    perform quorate.checked_head(false);
+    -- Waits for a fenced commit before the head is locked.
+    perform from quorate.entries where key in (select key from quorate.entries_in(p_key, 2)) for update;
+    v_revision := quorate.take_revisions(1);
+    if v_revision is null then
+        raise 'writes are held back after a failover or a restore' using errcode = 'object_not_in_prerequisite_state',
+            hint = 'Try again when a client has been connected for the longest session timeout.';
+    end if;
+    with removed as (
+        delete from quorate.entries where key in (select key from quorate.entries_in(p_key, 2)) returning key)
+    select coalesce(array_agg(key), '{}') into v_keys from removed;
+    perform pg_notify(s.channel, s.id::text)
+    from unnest(quorate.announce(v_keys, v_revision)) watcher, quorate.session(watcher) s;
+    return cardinality(v_keys);
+end $$;
+
+-- Call this after restoring a copy of the server's files, before clients connect. Returns the new revision.
+create or replace function quorate.begin_epoch() returns bigint language sql security definer as $$
+    select (quorate.advance_epoch((select epoch from quorate.head), 0, 0, true)).revision
+$$;

@@ -1,0 +1,65 @@
+create or replace function quorate.insert_session(p_owner text, p_timeout_ms int, p_channel text, p_lossless boolean,
+    out id bigint, out stamp bigint, out origin text) language plpgsql security definer as $$
+declare
+    v_head quorate.head;
+begin
+    if p_timeout_ms not between 500 and 60000 then
+        raise 'a session timeout must be between 500 ms and 1 minute' using errcode = 'invalid_parameter_value';
+    end if;
+    perform quorate.commit_durably(2000);
+    v_head := quorate.checked_head(p_lossless);
+    update quorate.current_head set longest_timeout_ms = p_timeout_ms where longest_timeout_ms < p_timeout_ms;
+    -- Random, because a counter would repeat the ids of sessions that a failover has lost.
+    id := ('x' || left(md5(gen_random_uuid()::text), 15))::bit(60)::bigint + 1;
+    stamp := quorate.stamp(v_head);
+    origin := v_head.origin;
+    insert into quorate.sessions (id, timeout_ms, owner, channel, stamp, renewed_at, pid, seen_revision)
+    values (id, p_timeout_ms, p_owner, p_channel, stamp, quorate.clock(), pg_backend_pid(), v_head.revision);
+end $$;
+
+create or replace procedure quorate.open_session(p_owner text, p_timeout_ms int, p_channel text, p_lossless boolean,
+    out id bigint, out stamp bigint, out origin text) language plpgsql as $$
+begin
+    call quorate.read_committed();
+    select * into id, stamp, origin from quorate.insert_session(p_owner, p_timeout_ms, p_channel, p_lossless);
+    commit;
+end $$;
+
+create or replace function quorate.mark_ended(p_session bigint, p_lossless boolean, out removed boolean,
+    out channel text, out watchers bigint[]) language plpgsql security definer as $$
+declare
+    v_session quorate.sessions;
+begin
+    -- A client that learns of the end makes it durable with its own commit.
+    perform set_config('synchronous_commit', 'off', true), set_config('lock_timeout', '2s', true);
+    perform quorate.checked_head(p_lossless);
+    select * into v_session from quorate.sessions where id = p_session order by bucket desc limit 1 for update;
+    if found then
+        channel := v_session.channel;
+        begin
+            -- Gives a fenced commit some time, before the head is locked.
+            perform set_config('lock_timeout', '1s', true);
+            perform from quorate.entries where owner = p_session for update;
+            watchers := quorate.remove_session(v_session);
+        exception when lock_not_available or deadlock_detected or disk_full then
+            update quorate.sessions set ended = true where id = p_session and bucket = v_session.bucket;
+        end;
+    end if;
+    removed := not exists (select from quorate.session(p_session));
+end $$;
+
+-- Ends a session. If its entries cannot be removed now, a later maintenance removes them.
+create or replace procedure quorate.end_session(p_session bigint, p_lossless boolean, out removed boolean)
+language plpgsql as $$
+declare
+    v_ended record;
+begin
+    call quorate.read_committed();
+    v_ended := quorate.mark_ended(p_session, p_lossless);
+    removed := v_ended.removed;
+    commit and chain;
+    if v_ended.channel is not null then
+        perform quorate.notify(v_ended.watchers, 2000), pg_catalog.pg_notify(v_ended.channel, p_session::text);
+    end if;
+    commit;
+end $$;
