@@ -94,10 +94,3 @@ create unlogged table quorate.fences (
     revisions bigint[] not null,
     is_last boolean not null default false
 ) with (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 500, vacuum_truncate = false);
-
--- One line of an exchange. The Java class Steps lists the actions.
-create type quorate.step as (action text, key text, value bytea, number bigint);
-
--- The entries are in parallel arrays. Each belongs to the read with a position from 1, or to the changes at 0.
-create type quorate.reply as (revision bigint, stamp bigint, longest_timeout_ms int, results text[], positions int[],
-    keys text[], "values" bytea[], created bigint[], modified bigint[], owners bigint[], created_at_ms bigint[]);

@@ -1,5 +1,7 @@
 package io.quorate.postgres;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.CommitFailedException;
@@ -19,9 +21,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The row that the procedure {@code exchange} returns to a session that lives.
+ * The row that the procedure {@code exchange} returns to a session that lives. Each further column would cost the
+ * server time, so it has only one, with an array of pairs:
+ *
+ * <pre>
+ * REVISION LONGEST_TIMEOUT IS_QUARANTINED STAMP IS_SERVED    the results, separated by semicolons
+ * POSITION CREATED MODIFIED OWNER CREATED_AT KEY             the value
+ * ...
+ * </pre>
+ *
+ * <p>An entry belongs to the read with a position from 1, or to the changes at 0. A removed one has only its key.
  *
  * @param stamp the stamp of the renewal
  * @param longestTimeout the longest timeout of any session
@@ -30,64 +42,53 @@ import java.util.stream.Stream;
 record ReplyRow(Exchange.Reply reply, long stamp, Duration longestTimeout, boolean isQuarantined) {
 
     /** Reads the row; empty if the session has expired. */
-    static Optional<ReplyRow> read(ResultSet row, Exchange exchange) throws SQLException {
-        String status = row.getString("status");
-        if (row.getObject("revision") == null) {
+    static Optional<ReplyRow> read(ResultSet row, Exchange exchange, boolean onlyRenews) throws SQLException {
+        Array array = row.getArray(1);
+        if (array == null) {
             return Optional.empty();
         }
+        byte[][][] lines = (byte[][][]) array.getArray();
         Map<Key, Optional<Entry>> changes = new HashMap<>();
         List<List<Entry>> reads = new ArrayList<>();
         exchange.reads().forEach(read -> reads.add(new ArrayList<>()));
-        readEntries(row, reads, changes);
-
-        long revision = row.getLong("revision");
-        Exchange.Reply reply = !status.equals("served")
-                ? Exchange.Reply.postponed(revision, changes)
-                : new Exchange.Reply(revision, results(row, exchange), reads, changes);
-        return Optional.of(new ReplyRow(
-                reply,
-                row.getLong("stamp"),
-                Duration.ofMillis(row.getInt("longest_timeout_ms")),
-                status.equals("quarantined")));
-    }
-
-    private static void readEntries(ResultSet row, List<List<Entry>> reads, Map<Key, Optional<Entry>> changes)
-            throws SQLException {
-        Array any = row.getArray("positions");
-        if (any == null) {
-            return;
-        }
-        Integer[] positions = (Integer[]) any.getArray();
-        String[] keys = (String[]) row.getArray("keys").getArray();
-        byte[][] values = (byte[][]) row.getArray("values").getArray();
-        Long[] created = (Long[]) row.getArray("created").getArray();
-        Long[] modified = (Long[]) row.getArray("modified").getArray();
-        Long[] owners = (Long[]) row.getArray("owners").getArray();
-        Long[] createdAt = (Long[]) row.getArray("created_at_ms").getArray();
-        for (int i = 0; i < positions.length; i++) {
-            Key key = Key.of(keys[i]);
-            Optional<Entry> entry = created[i] == null
-                    ? Optional.empty()
-                    : Optional.of(new Entry(
-                            key,
-                            values[i] == null ? null : Bytes.of(values[i]),
-                            created[i],
-                            modified[i],
-                            owners[i] == null ? null : new SessionId(owners[i]),
-                            Instant.ofEpochMilli(createdAt[i])));
-            if (positions[i] == 0) {
-                changes.put(key, entry);
+        for (int i = 1; i < lines.length; i++) {
+            String[] words = new String(lines[i][0], UTF_8).split(" ", 6);
+            int position = Integer.parseInt(words[0]);
+            if (position == 0) {
+                changes.put(Key.of(words[5]), entry(words, lines[i][1]));
             } else {
-                reads.get(positions[i] - 1).add(entry.orElseThrow());
+                reads.get(position - 1).add(entry(words, lines[i][1]).orElseThrow());
             }
         }
+
+        String[] state = new String(lines[0][0], UTF_8).split(" ", -1);
+        long revision = Long.parseLong(state[0]);
+        boolean isServed = state[4].equals("t") && !onlyRenews;
+        Exchange.Reply reply = isServed
+                ? new Exchange.Reply(revision, results(lines[0][1], exchange), reads, changes)
+                : Exchange.Reply.postponed(revision, changes);
+        return Optional.of(new ReplyRow(
+                reply, Long.parseLong(state[3]), Duration.ofMillis(Long.parseLong(state[1])), state[2].equals("t")));
     }
 
-    private static List<Exchange.Result> results(ResultSet row, Exchange exchange) throws SQLException {
+    private static Optional<Entry> entry(String[] words, byte @Nullable [] value) {
+        if (words[1].isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Entry(
+                Key.of(words[5]),
+                value == null ? null : Bytes.of(value),
+                Long.parseLong(words[1]),
+                Long.parseLong(words[2]),
+                words[3].isEmpty() ? null : new SessionId(Long.parseLong(words[3])),
+                Instant.ofEpochMilli(Long.parseLong(words[4]))));
+    }
+
+    private static List<Exchange.Result> results(byte[] all, Exchange exchange) {
         // After an exchange without writes, the row has the results of an earlier one.
         return exchange.writes().isEmpty()
                 ? List.of()
-                : Stream.of((String[]) row.getArray("results").getArray())
+                : Stream.of(new String(all, UTF_8).split(";", -1))
                         .map(ReplyRow::result)
                         .toList();
     }

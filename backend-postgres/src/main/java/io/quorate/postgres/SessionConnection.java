@@ -33,7 +33,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
     private static final Logger log = BackendText.logger(SessionConnection.class);
 
     private static final String OPEN = "call quorate.open_session(?, ?, ?, ?, null, null, null)";
-    private static final String EXCHANGE = "call quorate.exchange(?" + ", ?".repeat(13) + ", null".repeat(12) + ")";
+    private static final String EXCHANGE = "call quorate.exchange(?" + ", ?".repeat(14) + ", null)";
     static final String END = "call quorate.end_session(?, ?, null)";
 
     /** The result of opening a session. The origin identifies the database. */
@@ -211,12 +211,13 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
                 obstacle,
                 maintains ? stamps.values() : null,
                 maintains ? stamps.agesMillis() : null,
-                exchange.writes().size(),
+                steps.writes(),
+                steps.above(),
                 steps.actions(),
                 steps.keys(),
                 steps.values(),
                 steps.numbers())) {
-            return BorrowedConnection.readRow(call, row -> ReplyRow.read(row, exchange));
+            return BorrowedConnection.readRow(call, row -> ReplyRow.read(row, exchange, obstacle != null));
         }
     }
 

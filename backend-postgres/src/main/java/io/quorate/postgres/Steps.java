@@ -8,7 +8,10 @@ import io.quorate.Op;
 import io.quorate.spi.kit.Exchange;
 import io.quorate.spi.kit.KeyRange;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   guard, delete        key             expected revision
  *   create, create owned key      value
  *   update               key      value  expected revision
- * enqueue, full          label    value  how many queues follow
+ * enqueue, full          prefix   value  how many queues follow
  *   queue                key             1 to list the tickets ahead
  * dequeue                ticket
  * read, read keys        key             depth
@@ -32,6 +35,9 @@ final class Steps {
     private record Step(String action, String key, @Nullable Bytes value, long number) {}
 
     private final List<Step> steps = new ArrayList<>();
+    private final List<Integer> writes = new ArrayList<>();
+    private final Set<String> above = new HashSet<>();
+    private final boolean hasChanges;
 
     /** Whether the server refuses new tickets. It does not try them in a subtransaction, as it does with commits. */
     private final boolean isDiskFull;
@@ -40,8 +46,18 @@ final class Steps {
         this.isDiskFull = isDiskFull;
         exchange.watched().forEach(range -> add("watch", range));
         exchange.unwatched().forEach(range -> add("unwatch", range));
+        int firstWrite = steps.size();
         exchange.writes().forEach(this::add);
+        steps.subList(firstWrite, steps.size()).forEach(step -> addLineage(step.key()));
+        hasChanges = !steps.isEmpty();
         exchange.reads().forEach(read -> add(read.needsValues() ? "read" : "read keys", read.range()));
+    }
+
+    private void addLineage(String key) {
+        above.add("/");
+        for (String rest = key; rest.startsWith("/"); rest = rest.substring(0, rest.lastIndexOf('/'))) {
+            above.add(rest);
+        }
     }
 
     private void add(String action, KeyRange range) {
@@ -54,6 +70,7 @@ final class Steps {
     }
 
     private void add(Exchange.Write write) {
+        writes.add(steps.size() + 1);
         if (write instanceof Exchange.Write.Apply apply) {
             Commit commit = apply.commit();
             steps.add(new Step(
@@ -66,7 +83,7 @@ final class Steps {
         } else if (write instanceof Exchange.Write.Enqueue enqueue) {
             steps.add(new Step(
                     isDiskFull ? "full" : "enqueue",
-                    enqueue.label(),
+                    enqueue.label() + "-" + UUID.randomUUID().toString().replace("-", "") + "-",
                     enqueue.value(),
                     enqueue.queues().size()));
             enqueue.queues().forEach(queue -> add("queue", queue, null, enqueue.listsAhead() ? 1 : 0));
@@ -93,6 +110,16 @@ final class Steps {
     static long expectedRevision(Guard guard) {
         // No entry has a negative revision, and -1 would accept any.
         return guard instanceof Guard.Unchanged unchanged ? Math.max(0, unchanged.modRevision()) : Op.ANY_REVISION;
+    }
+
+    /** Returns the first step of each write, counted from 1, or null if the exchange changes nothing. */
+    int @Nullable [] writes() {
+        return hasChanges ? writes.stream().mapToInt(Integer::intValue).toArray() : null;
+    }
+
+    /** Returns the keys at and above the written ones. Only a watch on one of them can match a write. */
+    String[] above() {
+        return above.toArray(String[]::new);
     }
 
     String[] actions() {

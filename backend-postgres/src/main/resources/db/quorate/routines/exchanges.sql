@@ -1,15 +1,12 @@
--- Applies the writes of an exchange, and renews its session. The status is 'served', 'postponed', 'quarantined' or
--- 'expired'. The commit does not wait for the disk, which frees the head early.
-create or replace function quorate.exchange_writes(p_session bigint, p_stamp bigint, p_seen bigint, p_number bigint,
-    p_lossless boolean, p_wait_ms int, p_obstacle text, p_writes int, p_steps quorate.step[],
-    out status text, out watchers bigint[]) language plpgsql security definer as $$
+-- Starting a statement costs more than running it, so an exchange that only writes uses few of them.
+
+-- Renews a session without applying a write, and records why its exchange has to wait. Does nothing if the session has
+-- expired. An exchange that waits keeps its bucket, so that it needs no space on a full disk.
+create or replace function quorate.renew(p_session bigint, p_stamp bigint, p_seen bigint, p_number bigint,
+    p_lossless boolean, p_obstacle text) returns void language plpgsql as $$
 declare
-    v_settings pg_catalog.text :=
-        set_config('synchronous_commit', 'off', true) || set_config('lock_timeout', p_wait_ms::text, true);
     v_head quorate.head := quorate.checked_head(p_lossless);
     v_session quorate.sessions;
-    v_revision bigint;
-    v_applied record;
 begin
     select * into v_session from quorate.sessions where id = p_session order by bucket desc limit 1 for update;
     if not found or v_session.ended or v_session.stamp < p_stamp then
@@ -21,35 +18,84 @@ begin
             perform quorate.advance_epoch(v_head.epoch, least(p_seen, quorate.revision_by_clock() + 1e11)::bigint,
                 least(p_stamp, quorate.revision_by_clock() * 1000 + 1e14)::bigint, true);
         end if;
-        status := 'expired';
         return;
     end if;
-
-    if p_steps[1].action not like 'read%' and p_number > v_session.number then
-        -- A new watch needs the lock, too: a write in progress has looked for watchers already.
-        v_revision := quorate.take_revisions(p_writes);
-        if v_revision is null then
-            status := 'quarantined';
-        else
-            p_obstacle := 'a transaction has locked ' || quorate.lock_entries(p_steps);
-            if p_obstacle is null then
-                v_applied := quorate.apply_steps(p_session, p_steps, v_revision - p_writes);
-                v_session.number := p_number;
-                v_session.results := coalesce(v_applied.results, '{}');
-                watchers := v_applied.watchers;
-            end if;
-        end if;
-    end if;
-    status := coalesce(status, case when p_obstacle is null then 'served' else 'postponed' end);
-
-    -- A mere renewal keeps its bucket, so that it needs no space on a full disk.
     update quorate.sessions
     set bucket = greatest(bucket, case when p_obstacle is null then p_number / 16 end),
         stamp = greatest(stamp, quorate.stamp(v_head)), renewed_at = quorate.clock(), overdue_at = null,
-        pid = pg_backend_pid(), seen_revision = greatest(seen_revision, p_seen),
-        number = v_session.number, results = v_session.results, obstacle = p_obstacle,
+        pid = pg_backend_pid(), seen_revision = greatest(seen_revision, p_seen), obstacle = p_obstacle,
         blocked_at = case when p_obstacle is not null then coalesce(blocked_at, quorate.clock()) end
     where id = p_session and bucket = v_session.bucket;
+end $$;
+
+-- Renews a session, and applies all changes of its exchange or none. Returns the sessions to notify. The commit does
+-- not wait for the disk, which frees the head early.
+--
+-- "p_writes" has the first step of each write, and is null if the exchange changes neither entries nor watches.
+-- "p_above" has the keys at and above the written ones.
+create or replace function quorate.exchange_writes(p_session bigint, p_stamp bigint, p_seen bigint, p_number bigint,
+    p_lossless boolean, p_wait_ms int, p_obstacle text, p_writes int[], p_above text[],
+    p_actions text[], p_keys text[], p_values bytea[], p_numbers bigint[])
+returns bigint[] language plpgsql security definer as $$
+declare
+    v_settings pg_catalog.text :=
+        set_config('synchronous_commit', 'off', true) || set_config('lock_timeout', p_wait_ms::text, true);
+    v_revision bigint;
+    v_stamp bigint;
+    v_bucket bigint;
+    v_first int;
+    v_last int;
+    v_outcome pg_catalog.text[];
+    v_results pg_catalog.text[];
+    v_keys pg_catalog.text[];
+    v_is_watched boolean;
+begin
+    if p_writes is not null and not pg_is_in_recovery() then
+        -- Locks the session and then the head, and takes the revisions, unless anything is unusual.
+        update quorate.head set revision = revision + cardinality(p_writes), bucket = revision / 32
+        from (select bucket, ended, stamp, number from quorate.sessions
+            where id = p_session order by bucket desc limit 1 for update) own
+        where head.bucket >= (select bucket from quorate.head order by bucket desc limit 1)
+            and not own.ended and own.stamp >= p_stamp and own.number < p_number
+            and origin = quorate.origin() and timeline = quorate.timeline() and (not quarantined or p_writes = '{}')
+        returning revision - cardinality(p_writes), quorate.stamp(head), own.bucket into v_revision, v_stamp, v_bucket;
+        if found and p_actions && '{dequeue,delete,update}' then
+            p_obstacle := 'a transaction has locked ' || quorate.lock_entries(p_actions, p_keys);
+        end if;
+    end if;
+    if v_revision is null or p_obstacle is not null then
+        perform quorate.renew(p_session, p_stamp, p_seen, p_number, p_lossless, p_obstacle);
+        return null;
+    elsif p_actions[1] like '%watch' then
+        perform quorate.change_watches(p_session, p_actions, p_keys, p_numbers);
+    end if;
+
+    foreach v_first in array p_writes loop
+        v_revision := v_revision + 1;
+        if p_actions[v_first] = 'dequeue' then
+            delete from quorate.entries where key = p_keys[v_first];
+            v_outcome := array[concat('applied ', v_revision), p_keys[v_first]];
+        elsif p_actions[v_first] = 'enqueue' then
+            v_outcome := quorate.apply_enqueue(p_keys[v_first], p_values[v_first],
+                p_keys[v_first + 1 : v_first + p_numbers[v_first]], p_numbers[v_first + 1] = 1, p_session, v_revision);
+        elsif p_actions[v_first] = 'commit' then
+            v_last := v_first + p_numbers[v_first];
+            v_outcome := quorate.apply_commit(p_actions[v_first + 1 : v_last], p_keys[v_first + 1 : v_last],
+                p_values[v_first + 1 : v_last], p_numbers[v_first + 1 : v_last], p_session, v_revision);
+        else
+            v_outcome := array['full'];
+        end if;
+        v_results := v_results || v_outcome[1];
+        v_keys := v_keys || v_outcome[2:];
+    end loop;
+
+    update quorate.sessions
+    set bucket = greatest(bucket, p_number / 16), stamp = greatest(stamp, v_stamp), renewed_at = quorate.clock(),
+        overdue_at = null, pid = pg_backend_pid(), seen_revision = greatest(seen_revision, p_seen), obstacle = null,
+        blocked_at = null, number = p_number, results = coalesce(v_results, '{}')
+    where id = p_session and bucket = v_bucket
+    returning exists (select from quorate.watches where key = any (p_above)) into v_is_watched;
+    return case when v_is_watched then quorate.announce(v_keys, v_revision) end;
 end $$;
 
 -- Makes the commit wait for the disk and for synchronous standbys. If that wait is cancelled, PostgreSQL reports
@@ -68,26 +114,31 @@ exception
     when lock_not_available then return false;
 end $$;
 
--- Reads from one snapshot. The lock on the session's row is a write, so the commit follows all that it has seen in the
--- write-ahead log. No client learns of a state that a crash can still take back.
-create or replace function quorate.exchange_reads(p_session bigint, p_seen bigint, p_wait_ms int, p_only_renews boolean,
-    p_steps quorate.step[]) returns quorate.reply language plpgsql security definer as $$
+-- Returns the reply to an exchange, or null if the session has expired. The Java class ReplyRow describes its lines.
+-- The exchange is served if the session has applied the given number, which is 0 for an exchange without changes.
+-- The lock on the session's row is a write, so the commit follows all that it has seen in the write-ahead log. No
+-- client learns of a state that a crash can still take back.
+create or replace function quorate.exchange_reads(p_session bigint, p_stamp bigint, p_seen bigint, p_number bigint,
+    p_wait_ms int, p_only_renews boolean, p_actions text[], p_keys text[], p_numbers bigint[])
+returns bytea[] language plpgsql security definer as $$
 declare
     v_settings pg_catalog.text := quorate.commit_durably(p_wait_ms);
-    v_reply quorate.reply;
+    v_is_served boolean;
+    v_state pg_catalog.text;
+    v_results pg_catalog.bytea;
+    v_reply pg_catalog.bytea[];
 begin
-    select stamp, results into v_reply.stamp, v_reply.results from quorate.sessions
-    where id = p_session and not ended order by bucket desc limit 1 for update;
+    select number >= p_number, concat(' ', stamp, ' ', number >= p_number), textsend(array_to_string(results, ';'))
+    into v_is_served, v_state, v_results from quorate.sessions
+    where id = p_session and not ended and stamp >= p_stamp order by bucket desc limit 1 for update;
     if not found then
-        return v_reply;
+        return null;
     elsif p_only_renews and not quorate.can_read() then
-        select p_seen, longest_timeout_ms into v_reply.revision, v_reply.longest_timeout_ms from quorate.current_head;
-        return v_reply;
-    end if;
-
-    -- Most exchanges only write, and the query below is expensive to start.
-    if (p_steps[cardinality(p_steps)].action like 'read%') is not true then
-        select revision, longest_timeout_ms into v_reply.revision, v_reply.longest_timeout_ms from quorate.head
+        return (select array[[textsend(concat(p_seen, ' ', longest_timeout_ms, ' ', quarantined, v_state)), v_results]]
+            from quorate.current_head);
+    elsif (p_actions[cardinality(p_actions)] like 'read%') is not true then
+        select array[[textsend(concat(revision, ' ', longest_timeout_ms, ' ', quarantined, v_state)), v_results]]
+        into v_reply from quorate.head
         where not exists (select from quorate.changes where session in (0, p_session) and revision > p_seen)
         order by bucket desc limit 1;
         if found then
@@ -95,21 +146,22 @@ begin
         end if;
     end if;
 
-    select head.revision, v_reply.stamp, head.longest_timeout_ms, v_reply.results, found.* into v_reply
-    from quorate.current_head head, (
-        select array_agg(position), array_agg(key), array_agg(value), array_agg(created), array_agg(modified),
-            array_agg(owner), array_agg((extract(epoch from created_at) * 1000)::bigint)
-        from (
-            select read.position::int, e.key, case when read.action = 'read' then e.value end as value, e.created,
-                e.modified, e.owner, e.created_at
-            from (select action, key, number, row_number() over () as position
-                from unnest(p_steps) where action like 'read%') read, quorate.entries_in(read.key, read.number) e
-            union all
-            select 0, changed.key, e.value, e.created, e.modified, e.owner, e.created_at
-            from quorate.changes_for(p_session, p_seen) changed
-            left join lateral (select * from quorate.entries where key = changed.key offset 0) e on true
-        ) entry) found;
-    return v_reply;
+    -- One statement, and so one snapshot.
+    return (
+        select array[[textsend(concat(revision, ' ', longest_timeout_ms, ' ', quarantined, v_state)), v_results]] || (
+            select array_agg(array[textsend(concat(position, ' ', created, ' ', modified, ' ', owner, ' ',
+                (extract(epoch from created_at) * 1000)::bigint, ' ', key)), value])
+            from (
+                select read.position, e.key, case when read.action = 'read' then e.value end as value, e.created,
+                    e.modified, e.owner, e.created_at
+                from (select *, row_number() over () as position
+                    from unnest(p_actions, p_keys, p_numbers) as step (action, key, depth)
+                    where v_is_served and action like 'read%') read, quorate.entries_in(read.key, read.depth) e
+                union all
+                select 0, changed.key, e.value, e.created, e.modified, e.owner, e.created_at
+                from quorate.changes_for(p_session, p_seen) changed
+                left join lateral (select * from quorate.entries where key = changed.key offset 0) e on true) entry)
+        from quorate.current_head);
 end $$;
 
 -- A procedure that commits cannot run with its owner's rights, so the procedures only call functions.
@@ -125,19 +177,13 @@ end $$;
 
 -- One round trip of a session, in up to four transactions: maintenance, writes, notifications and reads. The stamps are
 -- null unless maintenance is due. After any error, the client calls it with that obstacle and without steps, which
--- only renews the session. The revision is null if the session has expired.
+-- only renews the session.
 create or replace procedure quorate.exchange(p_session bigint, p_stamp bigint, p_seen bigint, p_number bigint,
-    p_lossless boolean, p_wait_ms int, p_obstacle text, p_stamps bigint[], p_ages_ms bigint[],
-    p_writes int, p_actions text[], p_keys text[], p_values bytea[], p_numbers bigint[],
-    out status text, out revision bigint, out stamp bigint, out longest_timeout_ms int, out results text[],
-    out positions int[], out keys text[], out "values" bytea[], out created bigint[], out modified bigint[],
-    out owners bigint[], out created_at_ms bigint[])
+    p_lossless boolean, p_wait_ms int, p_obstacle text, p_stamps bigint[], p_ages_ms bigint[], p_writes int[],
+    p_above text[], p_actions text[], p_keys text[], p_values bytea[], p_numbers bigint[], out reply bytea[])
 language plpgsql as $$
 declare
-    v_steps quorate.step[];
     v_watchers bigint[];
-    v_written record;
-    v_reply quorate.reply;
 begin
     if pg_catalog.current_setting('transaction_isolation') <> 'read committed' then
         call quorate.read_committed();
@@ -146,27 +192,18 @@ begin
         v_watchers := quorate.maintain(p_session, p_stamp, p_lossless, p_stamps, p_ages_ms, p_wait_ms);
         commit and chain;
     end if;
-    for i in 1 .. cardinality(p_actions) loop
-        v_steps[i] := (p_actions[i], p_keys[i], p_values[i], p_numbers[i]);
-    end loop;
-    v_written := quorate.exchange_writes(
-        p_session, p_stamp, p_seen, p_number, p_lossless, p_wait_ms, p_obstacle, p_writes, v_steps);
-    status := v_written.status;
     -- The session gets its own changes with the reply.
-    v_watchers := array_remove(v_watchers || v_written.watchers, p_session);
+    v_watchers := array_remove(v_watchers || quorate.exchange_writes(p_session, p_stamp, p_seen, p_number, p_lossless,
+        p_wait_ms, p_obstacle, p_writes, p_above, p_actions, p_keys, p_values, p_numbers), p_session);
     if v_watchers <> '{}' then
         commit and chain;
         perform quorate.notify(v_watchers, p_wait_ms);
         commit and chain;
-    elsif p_actions[1] not like 'read%' then
+    elsif p_writes is not null then
         commit and chain;
     end if;
-    if status <> 'expired' then
-        v_reply := quorate.exchange_reads(
-            p_session, p_seen, p_wait_ms, p_obstacle is not null, case when status = 'served' then v_steps end);
-        select v_reply.* into revision, stamp, longest_timeout_ms, results, positions, keys, "values", created,
-            modified, owners, created_at_ms;
-    end if;
+    reply := quorate.exchange_reads(p_session, p_stamp, p_seen, case when p_writes is null then 0 else p_number end,
+        p_wait_ms, p_obstacle is not null, p_actions, p_keys, p_numbers);
     -- Before the reply is sent: a client that does not read must hold no lock.
     commit;
 end $$;

@@ -42,7 +42,7 @@ create or replace function quorate.end_silent_sessions(p_caller bigint, p_head q
     p_ages_ms bigint[])
 returns bigint[] language plpgsql as $$
 declare
-    v_found record;
+    v_found pg_catalog.record;
     v_session quorate.sessions;
     v_watchers bigint[];
 begin
@@ -79,9 +79,10 @@ declare
     v_level pg_catalog.text[];
     v_keys pg_catalog.text[] := '{}';
 begin
-    if exists (select from quorate.empty_queues) then
-        v_revision := quorate.take_revisions(1);
+    if not exists (select from quorate.empty_queues) then
+        return null;
     end if;
+    v_revision := quorate.take_revisions(1);
     while v_revision is not null and cardinality(v_keys) < 10000 loop
         v_level := array(select key from quorate.empty_queues limit 10000 for update skip locked);
         exit when v_level = '{}';

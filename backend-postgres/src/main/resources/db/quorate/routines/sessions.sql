@@ -52,7 +52,7 @@ end $$;
 create or replace procedure quorate.end_session(p_session bigint, p_lossless boolean, out removed boolean)
 language plpgsql as $$
 declare
-    v_ended record;
+    v_ended pg_catalog.record;
 begin
     call quorate.read_committed();
     v_ended := quorate.mark_ended(p_session, p_lossless);

@@ -1,3 +1,16 @@
+-- The caller has locked the head, because a write in progress has looked for watchers already.
+create or replace function quorate.change_watches(p_session bigint, p_actions text[], p_keys text[], p_depths bigint[])
+returns void language plpgsql as $$
+begin
+    for i in 1 .. cardinality(p_actions) loop
+        if p_actions[i] = 'watch' then
+            insert into quorate.watches values (p_keys[i], p_session, p_depths[i]);
+        elsif p_actions[i] = 'unwatch' then
+            delete from quorate.watches where key = p_keys[i] and session = p_session and depth = p_depths[i];
+        end if;
+    end loop;
+end $$;
+
 -- Returns those of the sessions from one id to another that watch a key.
 create or replace function quorate.watchers_of(p_key text, p_from bigint default 0,
     p_to bigint default 9223372036854775807)
@@ -13,26 +26,15 @@ $$;
 -- Records the changes of watched keys, and returns their watchers or null. The caller has locked the head.
 create or replace function quorate.announce(p_keys text[], p_revision bigint) returns bigint[] language plpgsql as $$
 declare
-    v_key pg_catalog.text;
-    v_above pg_catalog.text[];
     v_watchers bigint[];
 begin
-    -- The usual case of a lock without waiters, with a cheaper query.
-    foreach v_key in array p_keys loop
-        v_above := quorate.lineage(v_key);
-        perform from quorate.watches where key = any (v_above) limit 1;
-        if found then
-            with watched as (
-                select key, array_agg(distinct session) as sessions
-                from unnest(p_keys) key, quorate.watchers_of(key) group by key),
-            recorded as (
-                insert into quorate.changes
-                select unnest(case when cardinality(sessions) <= 8 then sessions else '{0}' end), p_revision, key
-                from watched)
-            select array_agg(distinct session) into v_watchers from watched, unnest(sessions) session;
-            exit;
-        end if;
-    end loop;
+    with watched as (
+        select key, array_agg(distinct session) as sessions
+        from unnest(p_keys) key, quorate.watchers_of(key) group by key),
+    recorded as (
+        insert into quorate.changes
+        select unnest(case when cardinality(sessions) <= 8 then sessions else '{0}' end), p_revision, key from watched)
+    select array_agg(distinct session) into v_watchers from watched, unnest(sessions) session;
     return v_watchers;
 end $$;
 
