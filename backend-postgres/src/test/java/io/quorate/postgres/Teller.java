@@ -57,7 +57,7 @@ final class Teller {
         }
     }
 
-    private static void transfer(Connection connection, Lease lease, @Nullable PostgresFence fence, Random random)
+    static void transfer(Connection connection, Lease lease, @Nullable PostgresFence fence, Random random)
             throws SQLException, InterruptedException {
         if (fence != null) {
             fence.protect(connection, lease);

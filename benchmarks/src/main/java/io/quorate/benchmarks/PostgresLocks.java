@@ -4,9 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.benchmarks.PostgresSubject.Locks;
+import io.quorate.spi.testing.TcpProxy;
 import io.quorate.support.postgres.PgBouncer;
 import io.quorate.support.postgres.PostgresServer;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -42,7 +45,7 @@ public final class PostgresLocks {
             + " where relnamespace = 'quorate'::regnamespace and relkind = 'r'";
 
     /** A run of cycles, with the server's cost for each of them. */
-    private record Run(Figure figure, double serverMillis, double logBytes) {}
+    private record Run(Figure figure, double serverMillis, double logBytes, double transactionIds) {}
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
@@ -79,18 +82,23 @@ public final class PostgresLocks {
         return subject.open(pool, resources);
     }
 
-    private List<String> compare() throws Exception {
-        server.query(PostgresSubject.TABLES);
+    private Map<PostgresSubject, List<Locks>> openAll(int port, double warmUpSeconds) throws Exception {
         Map<PostgresSubject, List<Locks>> clients = new EnumMap<>(PostgresSubject.class);
         for (PostgresSubject subject : PostgresSubject.values()) {
             List<Locks> all = new ArrayList<>();
             for (int i = 0; i < THREADS; i++) {
-                all.add(open(subject, server.port(), i == 0 ? 10 : 2));
+                all.add(open(subject, port, i == 0 ? 10 : 2));
             }
             clients.put(subject, all);
-            cycles(all, THREADS, WARM_UP_SECONDS);
-            cycles(all.subList(0, 1), THREADS, WARM_UP_SECONDS);
+            cycles(all, THREADS, warmUpSeconds);
+            cycles(all.subList(0, 1), THREADS, warmUpSeconds);
         }
+        return clients;
+    }
+
+    private List<String> compare() throws Exception {
+        server.query(PostgresSubject.TABLES);
+        Map<PostgresSubject, List<Locks>> clients = openAll(server.port(), WARM_UP_SECONDS);
 
         Map<PostgresSubject, List<Run>> single = rounds(clients, 1, 1);
         List<List<String>> lines = new ArrayList<>();
@@ -102,6 +110,14 @@ public final class PostgresLocks {
                 subject -> format("%.2f", median(single, subject, Run::serverMillis))));
         lines.add(line(
                 "log bytes per cycle, 1 thread", subject -> format("%,.0f", median(single, subject, Run::logBytes))));
+        lines.add(line(
+                "transaction ids per cycle", subject -> format("%.1f", median(single, subject, Run::transactionIds))));
+        List<String> aging =
+                new ArrayList<>(List.of("server CPU under an old snapshot: first / after 5,000 cycles, ms"));
+        for (List<Locks> all : clients.values()) {
+            aging.add(underOldSnapshot(all.get(0)));
+        }
+        lines.add(aging);
         lines.add(List.of(
                 "hand-over: median / 90th percentile, ms",
                 handovers(requireNonNull(clients.get(PostgresSubject.QUORATE))),
@@ -114,7 +130,44 @@ public final class PostgresLocks {
                     open(PostgresSubject.QUORATE, pooler.port(), 2), open(PostgresSubject.QUORATE, pooler.port(), 2));
             lines.add(List.of("… polling behind PgBouncer", handovers(pooled), "–", "–"));
         }
+        lines.addAll(asInACloud());
         return Table.of(line("", PostgresSubject::title), lines);
+    }
+
+    /** Adds 2 ms to each round trip, and 2 ms to each flush. */
+    private List<List<String>> asInACloud() throws Exception {
+        while (!resources.isEmpty()) {
+            resources.pop().close();
+        }
+        server.administer("vacuum");
+        server.set("commit_siblings", "0");
+        server.set("commit_delay", "2000");
+        TcpProxy network = new TcpProxy(server.port());
+        resources.push(network);
+        network.back().delay(2);
+        Map<PostgresSubject, List<Locks>> clients = openAll(network.port(), 1);
+        return List.of(
+                rates("2 ms away, 2 ms flush: 1 thread, cycles/s", rounds(clients, 1, 1)),
+                rates("… 8 clients, 8 locks, cycles/s", rounds(clients, THREADS, THREADS)));
+    }
+
+    /** Compares the first 1,000 cycles beside an open transaction with the 1,000 that follow the first 5,000. */
+    private String underOldSnapshot(Locks client) throws Exception {
+        try (Connection report = server.dataSource().getConnection();
+                Statement statement = report.createStatement()) {
+            statement.execute("begin isolation level repeatable read; select 1");
+            double first = serverMillis(client, 1_000);
+            serverMillis(client, 4_000);
+            return format("%.2f / %.2f", first, serverMillis(client, 1_000));
+        }
+    }
+
+    private double serverMillis(Locks client, int cycles) throws InterruptedException {
+        Duration before = server.processorTime();
+        for (int i = 0; i < cycles; i++) {
+            client.acquire("lock-0").run();
+        }
+        return server.processorTime().minus(before).toNanos() / 1e6 / cycles;
     }
 
     /** Runs the subjects alternately, so that all meet the same noise. */
@@ -132,6 +185,7 @@ public final class PostgresLocks {
 
     private Run cycles(List<Locks> clients, int threads, double seconds) throws Exception {
         long logBefore = logPosition();
+        long idBefore = transactionId();
         Duration cpuBefore = server.processorTime();
         LongAdder cycles = new LongAdder();
         Figure figure = Load.onThreads(threads, seconds, thread -> () -> {
@@ -141,7 +195,14 @@ public final class PostgresLocks {
         });
         Duration cpu = server.processorTime().minus(cpuBefore);
         return new Run(
-                figure, cpu.toNanos() / 1e6 / cycles.doubleValue(), (logPosition() - logBefore) / cycles.doubleValue());
+                figure,
+                cpu.toNanos() / 1e6 / cycles.doubleValue(),
+                (logPosition() - logBefore) / cycles.doubleValue(),
+                (transactionId() - idBefore) / cycles.doubleValue());
+    }
+
+    private long transactionId() {
+        return Long.parseLong(server.query("select pg_current_xact_id()"));
     }
 
     private long logPosition() {
