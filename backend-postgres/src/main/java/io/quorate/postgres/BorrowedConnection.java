@@ -8,53 +8,100 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
 import org.postgresql.PGStatement;
+import org.postgresql.core.BaseConnection;
 import org.slf4j.Logger;
 
 /**
- * A connection of a data source, in auto-commit mode and with a network timeout. Closing it restores both settings.
+ * A connection of a data source, in auto-commit mode and with a deadline for each call in place of the server's
+ * timeouts. Closing it restores all settings.
  *
- * <p>One thread uses it. Any thread may call {@link #abort()}.
+ * <p>One thread at a time uses it. Any thread may call {@link #abort()}.
  */
 final class BorrowedConnection implements AutoCloseable {
 
     private static final Logger log = BackendText.logger(BorrowedConnection.class);
 
+    private static final String INSPECT = """
+            select pg_backend_pid(), string_agg(format('set %s = 0', name), ';'),
+                string_agg(format('set %s = %L', name, current_setting(name, true)), ';')
+            from unnest(array['statement_timeout', 'idle_session_timeout', 'transaction_timeout']) name
+            where current_setting(name, true) <> '0'""";
+
+    /** The server's process, and the statements that lift and restore its timeouts, if it has any. */
+    private record Server(
+            int pid, @Nullable String lift, @Nullable String restore) {}
+
     private final Connection connection;
+    private final BaseConnection driver;
+    private final ScheduledExecutorService timer;
+    private final Watchdog watchdog;
     private final boolean wasAutoCommit;
     private final int formerTimeoutMillis;
     private final AtomicBoolean isReturned = new AtomicBoolean();
-    private @Nullable Boolean isDirect;
+    private Duration timeout = Duration.ZERO;
+    private @Nullable String restore;
+    private boolean isDirect;
+    private boolean wasKept;
+    private volatile @Nullable Future<?> laterClose;
 
-    private BorrowedConnection(Connection connection) throws SQLException {
+    private BorrowedConnection(Connection connection, ScheduledExecutorService timer) throws SQLException {
         if (!connection.isWrapperFor(PGConnection.class)) {
             throw new SQLException(connection.getMetaData().getDatabaseProductName(), SqlFailures.OTHER_PRODUCT);
         }
         this.connection = connection;
+        this.driver = connection.unwrap(BaseConnection.class);
+        this.timer = timer;
         this.wasAutoCommit = connection.getAutoCommit();
         this.formerTimeoutMillis = connection.getNetworkTimeout();
+        this.watchdog = new Watchdog(driver.getQueryExecutor(), timer);
     }
 
-    static BorrowedConnection from(DataSource dataSource, Duration timeout) throws SQLException {
+    /** Returns a connection on which the server has just answered. The data source may block without a limit. */
+    static BorrowedConnection from(DataSource dataSource, Duration timeout, ScheduledExecutorService timer)
+            throws SQLException {
         Connection connection = dataSource.getConnection();
+        BorrowedConnection borrowed = null;
         try {
-            BorrowedConnection borrowed = new BorrowedConnection(connection);
+            borrowed = new BorrowedConnection(connection, timer);
             borrowed.setTimeout(timeout);
-            // A procedure can commit only in this mode.
-            connection.setAutoCommit(true);
+            borrowed.configure();
             return borrowed;
         } catch (SQLException | RuntimeException e) {
-            connection.close();
+            if (borrowed == null) {
+                connection.close();
+            } else {
+                borrowed.close();
+            }
             throw e;
         }
     }
 
-    /** Sets how long a statement waits for the server. */
+    private void configure() throws SQLException {
+        // A procedure can commit only in this mode.
+        connection.setAutoCommit(true);
+        Server server = queryRow(row -> new Server(row.getInt(1), row.getString(2), row.getString(3)), INSPECT);
+        // A pooler makes up the process id that the driver receives. Behind it, a setting would reach other clients.
+        isDirect = server.pid() == driver.getBackendPID();
+        if (isDirect && server.lift() != null) {
+            restore = server.restore();
+            execute(server.lift());
+        }
+    }
+
+    /** Sets how long a statement may take. */
     void setTimeout(Duration timeout) throws SQLException {
+        this.timeout = timeout;
         connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
     }
 
@@ -77,19 +124,29 @@ final class BorrowedConnection implements AutoCloseable {
         return statement;
     }
 
-    /** Returns whether no pooler is in between. A pooler makes up the process id that the driver receives. */
-    boolean isDirect() throws SQLException {
-        if (isDirect == null) {
-            isDirect = queryRow(row -> row.getInt(1), "select pg_backend_pid()") == driver().getBackendPID();
-        }
+    /** Returns whether no pooler is in between. */
+    boolean isDirect() {
         return isDirect;
+    }
+
+    boolean isOpen() {
+        return !isReturned.get() && !driver.getQueryExecutor().isClosed();
+    }
+
+    void markKept() {
+        wasKept = true;
+    }
+
+    /** Returns whether another user in this backend had the connection before. */
+    boolean wasKept() {
+        return wasKept;
     }
 
     /** Runs statements whose results do not matter. */
     void execute(String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.unwrap(PGStatement.class).setPrepareThreshold(0);
-            statement.execute(sql);
+            watchdog.within(timeout, () -> statement.execute(sql));
         }
     }
 
@@ -101,8 +158,8 @@ final class BorrowedConnection implements AutoCloseable {
     }
 
     /** Runs a statement, and reads the one row of its result. A warning of the server counts as a failure. */
-    static <T> T readRow(PreparedStatement statement, RowReader<T> reader) throws SQLException {
-        try (ResultSet row = statement.executeQuery()) {
+    <T> T readRow(PreparedStatement statement, RowReader<T> reader) throws SQLException {
+        try (ResultSet row = query(statement)) {
             // If the wait for a synchronous standby is cancelled, the server reports success and only warns.
             for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
                 if (SqlFailures.mayBeUnreplicated(warning)) {
@@ -121,14 +178,47 @@ final class BorrowedConnection implements AutoCloseable {
         T read(ResultSet row) throws SQLException;
     }
 
-    PGConnection driver() throws SQLException {
-        return connection.unwrap(PGConnection.class);
+    ResultSet query(PreparedStatement statement) throws SQLException {
+        return watchdog.within(timeout, statement::executeQuery);
+    }
+
+    /** Returns the notifications that have arrived. If there is none, it waits for one, unless the time is negative. */
+    List<PGNotification> notifications(int waitMillis) throws SQLException {
+        return watchdog.within(timeout.plusMillis(waitMillis), () -> {
+            PGNotification[] arrived = driver.getNotifications(waitMillis);
+            return arrived == null ? List.of() : List.of(arrived);
+        });
+    }
+
+    /** Closes the connection after a delay, if a condition holds then. It replaces an earlier such request. */
+    void closeLaterIf(Duration delay, BooleanSupplier condition) {
+        cancelLaterClose();
+        Runnable check = () -> {
+            if (condition.getAsBoolean()) {
+                // The timer's thread must stay free for the deadline of this call.
+                Connections.newThread("close", this::close).start();
+            }
+        };
+        laterClose = timer.schedule(check, delay.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void cancelLaterClose() {
+        Future<?> pending = laterClose;
+        if (pending != null) {
+            pending.cancel(false);
+        }
     }
 
     /** Closes the socket, so that a blocked statement fails and a pool drops the connection. It does not block. */
     void abort() {
         if (!isReturned.getAndSet(true)) {
+            cancelLaterClose();
+            watchdog.stop();
             try (connection) {
+                // A pool that has reclaimed the connection may have lent its socket to the application.
+                if (!connection.isClosed()) {
+                    watchdog.closeSocket();
+                }
                 connection.abort(Runnable::run);
             } catch (SQLException | RuntimeException e) {
                 log.debug("An aborted connection could not be returned: {}", SqlFailures.describe(e));
@@ -138,12 +228,29 @@ final class BorrowedConnection implements AutoCloseable {
 
     @Override
     public void close() {
+        try {
+            if (restore != null && isOpen()) {
+                execute(restore);
+            }
+        } catch (SQLException | RuntimeException e) {
+            // The application must not get a connection without its timeouts.
+            abort();
+        }
         if (!isReturned.getAndSet(true)) {
-            try (connection) {
-                connection.setAutoCommit(wasAutoCommit);
-                connection.setNetworkTimeout(Runnable::run, formerTimeoutMillis);
+            cancelLaterClose();
+            try {
+                // A pool may roll back or validate here.
+                watchdog.within(timeout, () -> {
+                    try (connection) {
+                        connection.setAutoCommit(wasAutoCommit);
+                        connection.setNetworkTimeout(Runnable::run, formerTimeoutMillis);
+                        return true;
+                    }
+                });
             } catch (SQLException | RuntimeException e) {
                 log.debug("A connection was broken when it was returned: {}", SqlFailures.describe(e));
+            } finally {
+                watchdog.stop();
             }
         }
     }

@@ -8,11 +8,6 @@ import javax.sql.DataSource;
 /** The database of a backend: how to reach it, and where Quorate's tables are. */
 record Database(DataSource dataSource, PostgresOptions options, Ticker ticker) {
 
-    /** Borrows a connection whose statements fail after the connection timeout. It may block. */
-    BorrowedConnection borrow() throws SQLException {
-        return BorrowedConnection.from(dataSource, options.connectionTimeout());
-    }
-
     /** Replaces the default name of the schema in an SQL text. */
     String sql(String text) {
         return text.replaceAll("\\bquorate\\b", '"' + options.schema() + '"');

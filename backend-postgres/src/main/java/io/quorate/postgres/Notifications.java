@@ -4,21 +4,20 @@ import io.quorate.SessionId;
 import io.quorate.spi.kit.BackendText;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGNotification;
 import org.slf4j.Logger;
 
 /**
  * Notifies the sessions of a backend when they have changes to fetch. It listens on a connection of its own, or polls
- * if that connection leads through a pooler.
+ * if that connection leads through a pooler. It gives the connection up when {@link Connections} needs the spare.
  *
  * <p>A notification only causes an exchange. A lost one delays a change until the session's next renewal, and loses
  * nothing. The thread and its connection exist while the backend has a session. Thread-safe.
@@ -45,19 +44,25 @@ final class Notifications {
     }
 
     private final Database database;
+    private final Connections connections;
+    private final PollSchedule polls;
     private final String channel = "quorate_" + UUID.randomUUID().toString().replace("-", "");
     private final Map<SessionId, Subscriber> subscribers = new ConcurrentHashMap<>();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition unused = lock.newCondition();
     private @Nullable Thread thread;
     private volatile boolean isClosed;
+    private volatile boolean expectsSession;
 
     // Confined to the thread.
     private boolean isFailing;
     private boolean hasReportedPooler;
+    private long usedNanos;
 
-    Notifications(Database database) {
+    Notifications(Database database, Connections connections) {
         this.database = database;
+        this.connections = connections;
+        this.polls = new PollSchedule(database.ticker(), database.options().pollInterval());
     }
 
     String channel() {
@@ -67,12 +72,10 @@ final class Notifications {
     void add(Subscriber subscriber) {
         lock.lock();
         try {
+            expectsSession = false;
             subscribers.put(subscriber.id(), subscriber);
             if (thread == null && !isClosed) {
-                // Inherits no thread-local values: a data source may route by the creator's tenant.
-                thread = new Thread(null, this::run, "quorate-postgres-notifications", 0, false);
-                thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
-                thread.setDaemon(true);
+                thread = Connections.newThread("notifications", this::run);
                 thread.start();
             }
         } finally {
@@ -90,7 +93,17 @@ final class Notifications {
         }
     }
 
-    private boolean isNeeded() {
+    /** Keeps the connection for the session that will replace an expired one. */
+    void expectSession() {
+        expectsSession = true;
+    }
+
+    /** Returns to frequent polls, because further changes are likely. */
+    void onActivity() {
+        polls.onActivity();
+    }
+
+    boolean isNeeded() {
         return !isClosed && !subscribers.isEmpty();
     }
 
@@ -109,11 +122,10 @@ final class Notifications {
     }
 
     private void run() {
-        DataSource source = database.options().notifications().orElse(database.dataSource());
         while (continues()) {
-            try (BorrowedConnection connection =
-                    BorrowedConnection.from(source, database.options().connectionTimeout())) {
-                serve(connection);
+            try {
+                serve(connections.take(
+                        Connections.Use.BACKGROUND, database.options().connectionTimeout(), this::isNeeded));
             } catch (SQLException | RuntimeException e) {
                 if (!isFailing && isNeeded()) {
                     log.warn(
@@ -122,50 +134,60 @@ final class Notifications {
                             SqlFailures.describe(e));
                 }
                 isFailing = true;
-                pause(RETRY_DELAY);
+                if (!SqlFailures.stateOf(e).equals(SqlFailures.NO_CONNECTION)) {
+                    pause(RETRY_DELAY);
+                }
             }
         }
     }
 
     private void serve(BorrowedConnection connection) throws SQLException {
-        // Behind a pooler, LISTEN succeeds and delivers nothing.
-        if (connection.isDirect()) {
-            listen(connection);
-            return;
-        }
-        if (!hasReportedPooler) {
-            hasReportedPooler = true;
-            log.info(
-                    "The connections to PostgreSQL lead through a pooler, so Quorate polls for changes"
-                            + " every {} ms. For notifications, set a direct data source in PostgresOptions",
-                    database.options().pollInterval().toMillis());
-        }
-        poll(connection);
-    }
-
-    private void listen(BorrowedConnection connection) throws SQLException {
+        connections.setHasSpare(true);
         try {
-            connection.execute("listen " + channel);
-            isFailing = false;
-            // These may have missed a notification.
-            watching().forEach(Subscriber::onNews);
-            long pingNanos = database.ticker().nanos();
-            while (isNeeded()) {
-                PGNotification[] arrived = connection.driver().getNotifications(WAIT_MILLIS);
-                Stream.ofNullable(arrived).flatMap(Stream::of).forEach(this::deliver);
-                if (database.ticker().nanos() - pingNanos > PING_INTERVAL.toNanos()) {
-                    // Only a request shows that a silent connection is dead.
-                    connection.execute("select 1");
-                    pingNanos = database.ticker().nanos();
-                }
+            connection.setTimeout(database.options().connectionTimeout());
+            usedNanos = database.ticker().nanos();
+            // Behind a pooler, LISTEN succeeds and delivers nothing.
+            if (connection.isDirect()) {
+                listen(connection);
+            } else {
+                poll(connection);
             }
-            connection.execute("unlisten " + channel);
-            PGNotification[] late = connection.driver().getNotifications();
-            Stream.ofNullable(late).flatMap(Stream::of).forEach(this::deliver);
+            if (expectsSession || isNeeded()) {
+                connections.keep(connection);
+            } else {
+                connection.close();
+            }
         } catch (SQLException | RuntimeException e) {
             // The connection may still listen, or lead to a standby, so the pool must not keep it.
             connection.abort();
             throw e;
+        } finally {
+            connections.setHasSpare(false);
+        }
+    }
+
+    private boolean keepsConnection() {
+        return isNeeded() && !connections.isSpareWanted();
+    }
+
+    private void listen(BorrowedConnection connection) throws SQLException {
+        connection.execute("listen " + channel);
+        isFailing = false;
+        // These may have missed a notification.
+        watching().forEach(Subscriber::onNews);
+        while (keepsConnection()) {
+            connection.notifications(WAIT_MILLIS).forEach(this::deliver);
+            pingIfUnused(connection);
+        }
+        connection.execute("unlisten " + channel);
+        connection.notifications(-1).forEach(this::deliver);
+    }
+
+    /** Only a request shows that a silent connection is dead. */
+    private void pingIfUnused(BorrowedConnection connection) throws SQLException {
+        if (database.ticker().nanos() - usedNanos > PING_INTERVAL.toNanos()) {
+            connection.execute("select 1");
+            usedNanos = database.ticker().nanos();
         }
     }
 
@@ -176,22 +198,49 @@ final class Notifications {
     }
 
     private void poll(BorrowedConnection connection) throws SQLException {
-        String sql = database.sql("select quorate.sessions_with_news(?, ?)");
-        while (isNeeded()) {
-            List<Subscriber> watching = watching();
-            if (!watching.isEmpty()) {
-                List<Long> withNews = connection.queryRow(
-                        row -> List.of((Long[]) row.getArray(1).getArray()),
-                        sql,
-                        watching.stream().mapToLong(each -> each.id().value()).toArray(),
-                        watching.stream().mapToLong(Subscriber::seenRevision).toArray());
-                isFailing = false;
-                watching.stream()
-                        .filter(each -> withNews.contains(each.id().value()))
-                        .forEach(Subscriber::onNews);
-            }
-            pause(database.options().pollInterval());
+        if (!hasReportedPooler) {
+            hasReportedPooler = true;
+            log.warn("Quorate reaches PostgreSQL through a pooler. It polls for changes, and its leases end"
+                    + " if the pooler has no free server connection for a session timeout. Give Quorate"
+                    + " a data source that reaches the server directly (in Spring, with @QuorateDataSource),"
+                    + " or its own pool in the pooler");
         }
+        Duration step = Collections.min(List.of(database.options().pollInterval(), Duration.ofMillis(WAIT_MILLIS)));
+        while (keepsConnection()) {
+            List<Subscriber> watching = watching();
+            if (!watching.isEmpty() && polls.tryPoll()) {
+                askForNews(connection, watching);
+            }
+            pingIfUnused(connection);
+            pause(step);
+        }
+        if (isNeeded()) {
+            // The next user must not get a silent connection.
+            connection.execute("select 1");
+        }
+    }
+
+    private void askForNews(BorrowedConnection connection, List<Subscriber> watching) throws SQLException {
+        try {
+            List<Long> withNews = connection.queryRow(
+                    row -> List.of((Long[]) row.getArray(1).getArray()),
+                    database.sql("select quorate.sessions_with_news(?, ?)"),
+                    watching.stream().mapToLong(each -> each.id().value()).toArray(),
+                    watching.stream().mapToLong(Subscriber::seenRevision).toArray());
+            isFailing = false;
+            watching.stream()
+                    .filter(each -> withNews.contains(each.id().value()))
+                    .forEach(Subscriber::onNews);
+        } catch (SQLException e) {
+            if (!SqlFailures.leavesConnectionOpen(e)) {
+                throw e;
+            }
+            // The connection works, so it stays the spare. The sessions look for themselves, and report a lasting
+            // error.
+            watching.forEach(Subscriber::onNews);
+            pause(RETRY_DELAY);
+        }
+        usedNanos = database.ticker().nanos();
     }
 
     private List<Subscriber> watching() {

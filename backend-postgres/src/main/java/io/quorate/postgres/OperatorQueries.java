@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Answers health checks and operators. The queries borrow a connection, one after the other, on a thread that ends when
@@ -34,6 +35,9 @@ final class OperatorQueries {
     private static final String BLOCKERS = "select coalesce(quorate.blockers(), 'a table was locked')";
     private static final int MAX_WAITING = 100;
 
+    /** How long a running client waits for a pool. Health checks give up soon after. */
+    private static final Duration POOL_LIMIT = Duration.ofMillis(1500);
+
     /** The age in transactions from which a snapshot keeps megabytes of dead rows. A lock cycle takes four. */
     private static final int OLD_SNAPSHOT = 20_000;
 
@@ -42,19 +46,20 @@ final class OperatorQueries {
     }
 
     private final Database database;
+    private final Connections connections;
+    private final BooleanSupplier hasSessions;
     private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), OperatorQueries::newThread);
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_WAITING),
+            task -> Connections.newThread("queries", task));
 
-    OperatorQueries(Database database) {
+    OperatorQueries(Database database, Connections connections, BooleanSupplier hasSessions) {
         this.database = database;
-    }
-
-    private static Thread newThread(Runnable task) {
-        // Inherits no thread-local values: a data source may route by the creator's tenant.
-        Thread thread = new Thread(null, task, "quorate-postgres-queries", 0, false);
-        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
-        thread.setDaemon(true);
-        return thread;
+        this.connections = connections;
+        this.hasSessions = hasSessions;
     }
 
     CompletableFuture<BackendView> describe() {
@@ -82,7 +87,8 @@ final class OperatorQueries {
             return new BackendView(KIND, !isStandby && database.options().createSchema(), List.of(server));
         }
         try {
-            return connection.queryRow(row -> view(row, latency), database.sql(STATUS));
+            return connection.queryRow(
+                    row -> view(row, latency, connection.wasKept() && connections.mayBePool()), database.sql(STATUS));
         } catch (SQLException e) {
             if (!SqlFailures.stateOf(e).equals(SqlFailures.LOCK_TIMEOUT)) {
                 throw e;
@@ -92,10 +98,13 @@ final class OperatorQueries {
         }
     }
 
-    private static BackendView view(ResultSet row, Duration latency) throws SQLException {
+    private static BackendView view(ResultSet row, Duration latency, boolean usesSpare) throws SQLException {
         boolean isStandby = row.getBoolean("standby");
         boolean isQuarantined = row.getBoolean("quarantined");
         List<String> alerts = new ArrayList<>();
+        if (usesSpare) {
+            alerts.add("the pool is exhausted or cannot connect; enlarge it, or give Quorate its own data source");
+        }
         if (isStandby) {
             alerts.add("the server is a standby; connect to the primary");
         } else if (isQuarantined) {
@@ -129,7 +138,7 @@ final class OperatorQueries {
     private List<OpenSession> listSessions(BorrowedConnection connection) throws SQLException {
         List<OpenSession> sessions = new ArrayList<>();
         try (PreparedStatement query = connection.prepare(database.sql("select * from quorate.list_sessions()"));
-                ResultSet row = query.executeQuery()) {
+                ResultSet row = connection.query(query)) {
             while (row.next()) {
                 sessions.add(new OpenSession(
                         new SessionId(row.getLong("id")),
@@ -183,9 +192,22 @@ final class OperatorQueries {
         if (executor.isShutdown()) {
             throw new SQLException("the backend is closed");
         }
-        try (BorrowedConnection connection = database.borrow()) {
+        BorrowedConnection connection = connections.take(Connections.Use.QUERY, borrowLimit(), () -> true);
+        try {
+            connection.setTimeout(database.options().connectionTimeout());
             return query.run(connection);
+        } finally {
+            connections.release(connection);
         }
+    }
+
+    private Duration borrowLimit() {
+        Duration usual = database.options().connectionTimeout();
+        boolean mayBeFull = connections.mayBePool() || connections.hasSeenPooler();
+        if (hasSessions.getAsBoolean()) {
+            return mayBeFull ? POOL_LIMIT : usual;
+        }
+        return mayBeFull ? usual : connections.firstLimit();
     }
 
     /** Fails the waiting queries. It does not wait for one that runs. */

@@ -16,6 +16,7 @@ import io.quorate.spi.kit.StoreConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
 /**
@@ -28,9 +29,12 @@ import javax.sql.DataSource;
  * }
  * }</pre>
  *
- * <p>Each session keeps one connection of the data source, and the backend keeps one more for notifications. So a pool
- * that the application has exhausted ends no lease. {@link #describe()} and the methods for operators borrow a third
- * one for a moment. The backend returns each connection with the settings that it had.
+ * <p>Each session keeps one connection of the data source, and the backend keeps one more for notifications. If the
+ * application has exhausted the pool and a session's connection breaks, the session takes over the second one. Leases
+ * can end if that one is lost too, or if a pooler such as PgBouncer has no free server connection. To rule both out,
+ * pass a data source that only Quorate uses and that reaches the server directly; a {@link PostgresFence} works with
+ * any connection to the same database. {@link #describe()} and the methods for operators borrow a third connection for
+ * a moment. The backend returns each connection with the settings that it had.
  *
  * <p>Session timeouts range from 500 milliseconds to 1 minute. Thread-safe.
  */
@@ -43,19 +47,22 @@ public final class PostgresBackend implements Backend {
             Duration.ofMinutes(1));
 
     private final Database database;
+    private final Connections connections;
     private final Backend exchanges;
     private final Notifications notifications;
     private final OperatorQueries operator;
 
-    private PostgresBackend(DataSource dataSource, PostgresOptions options) {
+    /** Creates a backend. Each session calls the function on its I/O thread, to choose its source of connections. */
+    PostgresBackend(DataSource dataSource, PostgresOptions options, UnaryOperator<Connections> ofSession) {
         this.database = new Database(dataSource, options, Ticker.system());
-        this.notifications = new Notifications(database);
-        this.operator = new OperatorQueries(database);
+        this.connections = new Connections(database);
+        this.notifications = new Notifications(database, connections);
+        this.operator = new OperatorQueries(database, connections, notifications::isNeeded);
         // A field and no superclass, because ExchangeBackend is not part of the stable API.
         this.exchanges = new ExchangeBackend(LIMITS, options.connectionTimeout(), Ticker.system()) {
             @Override
             protected StoreConnection connect(SessionOptions session, Runnable onNews) {
-                return SessionConnection.open(database, notifications, session, onNews);
+                return SessionConnection.open(database, ofSession.apply(connections), notifications, session, onNews);
             }
 
             @Override
@@ -72,7 +79,8 @@ public final class PostgresBackend implements Backend {
 
     /** Creates a backend. It contacts nothing yet, and never closes the data source. */
     public static PostgresBackend create(DataSource dataSource, PostgresOptions options) {
-        return new PostgresBackend(requireNonNull(dataSource, "dataSource"), requireNonNull(options, "options"));
+        return new PostgresBackend(
+                requireNonNull(dataSource, "dataSource"), requireNonNull(options, "options"), UnaryOperator.identity());
     }
 
     @Override
@@ -121,5 +129,6 @@ public final class PostgresBackend implements Backend {
         exchanges.close();
         notifications.close();
         operator.close();
+        connections.close();
     }
 }

@@ -4,10 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.regex.Pattern;
-import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 
 /** The options of a {@link PostgresBackend}. Immutable; made by a {@linkplain #builder() builder}. */
 public final class PostgresOptions {
@@ -17,7 +14,6 @@ public final class PostgresOptions {
     private final String schema;
     private final boolean createSchema;
     private final Duration connectionTimeout;
-    private final @Nullable DataSource notifications;
     private final Duration pollInterval;
     private final boolean losslessFailover;
 
@@ -25,7 +21,6 @@ public final class PostgresOptions {
         this.schema = from.schema;
         this.createSchema = from.createSchema;
         this.connectionTimeout = from.connectionTimeout;
-        this.notifications = from.notifications;
         this.pollInterval = from.pollInterval;
         this.losslessFailover = from.losslessFailover;
     }
@@ -47,10 +42,6 @@ public final class PostgresOptions {
         return connectionTimeout;
     }
 
-    Optional<DataSource> notifications() {
-        return Optional.ofNullable(notifications);
-    }
-
     Duration pollInterval() {
         return pollInterval;
     }
@@ -68,7 +59,6 @@ public final class PostgresOptions {
         private String schema = "quorate";
         private boolean createSchema = true;
         private Duration connectionTimeout = Duration.ofSeconds(5);
-        private @Nullable DataSource notifications;
         private Duration pollInterval = Duration.ofMillis(50);
         private boolean losslessFailover;
 
@@ -100,7 +90,8 @@ public final class PostgresOptions {
 
         /**
          * Sets how long the backend waits for the server when it opens or closes a session, or describes the server:
-         * from 1 second to 1 hour, 5 seconds by default. A data source has its own timeout for getting a connection.
+         * from 1 second to 1 hour, 5 seconds by default. Opening waits up to seven times as long for the data source,
+         * which may try several hosts.
          */
         public Builder connectionTimeout(Duration timeout) {
             this.connectionTimeout = Bounds.requireBetween(
@@ -109,17 +100,9 @@ public final class PostgresOptions {
         }
 
         /**
-         * Sets a data source that reaches the same database without a pooler. The backend takes one connection from it
-         * for notifications, which a pooler such as PgBouncer does not pass on. Without it, the backend polls there.
-         */
-        public Builder notifications(DataSource direct) {
-            this.notifications = requireNonNull(direct, "direct");
-            return this;
-        }
-
-        /**
          * Sets how often the backend asks for changes behind a pooler, while it has a watch: from 1 millisecond to 10
-         * seconds, 50 milliseconds by default.
+         * seconds, 50 milliseconds by default. An idle backend asks less often: after a tenth of the time since its
+         * last write or change, up to 1 second.
          */
         public Builder pollInterval(Duration interval) {
             this.pollInterval =

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The connection of one session to the server. It borrows a new one from the data source after a failure.
+ * The connection of one session to the server. It gives up a working connection only for another one, because the pool
+ * may be exhausted.
  *
  * <p>The session's I/O thread owns all state except the volatile fields.
  */
@@ -40,6 +41,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
     private record Opened(long id, long stamp, String origin) {}
 
     private final Database database;
+    private final Connections connections;
     private final Notifications notifications;
     private final Runnable onNews;
     private final SessionId id;
@@ -56,6 +58,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
     private long replyNanos;
     private Duration timeout;
     private boolean isQuarantined;
+    private boolean hasFailed;
 
     /** The SQLSTATE of the error that keeps the present exchange from being served, or empty. */
     private String failedWith = "";
@@ -63,12 +66,17 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
     private volatile long seenRevision;
     private volatile boolean isWatching;
     private volatile @Nullable BorrowedConnection connection;
-    private volatile @Nullable Thread borrower;
     private volatile boolean isClosed;
 
     private SessionConnection(
-            Database database, Notifications notifications, SessionOptions options, Runnable onNews, Opened opened) {
+            Database database,
+            Connections connections,
+            Notifications notifications,
+            SessionOptions options,
+            Runnable onNews,
+            Opened opened) {
         this.database = database;
+        this.connections = connections;
         this.notifications = notifications;
         this.onNews = onNews;
         this.id = new SessionId(opened.id());
@@ -83,13 +91,19 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
 
     /** Prepares the schema, and opens a session. */
     static SessionConnection open(
-            Database database, Notifications notifications, SessionOptions options, Runnable onNews) {
+            Database database,
+            Connections connections,
+            Notifications notifications,
+            SessionOptions options,
+            Runnable onNews) {
         BorrowedConnection connection = null;
         try {
-            connection = database.borrow();
+            connection = connections.take(Connections.Use.SESSION, connections.firstLimit(), () -> true);
+            connection.setTimeout(database.options().connectionTimeout());
             new Schema(database, connection).prepare();
             Opened opened = insert(database, connection, options, notifications.channel());
-            SessionConnection session = new SessionConnection(database, notifications, options, onNews, opened);
+            SessionConnection session =
+                    new SessionConnection(database, connections, notifications, options, onNews, opened);
             session.connection = connection;
             notifications.add(session);
             connection = null;
@@ -101,7 +115,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
             throw database.explain(e);
         } finally {
             if (connection != null) {
-                connection.close();
+                connections.release(connection);
             }
         }
     }
@@ -121,8 +135,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
             // Cancels the call. Otherwise each attempt would leave a process behind that waits for a missing standby.
             call.setQueryTimeout((int) limit.toSeconds());
             connection.setTimeout(limit.plusSeconds(1));
-            return BorrowedConnection.readRow(
-                    call, row -> new Opened(row.getLong(1), row.getLong(2), row.getString(3)));
+            return connection.readRow(call, row -> new Opened(row.getLong(1), row.getLong(2), row.getString(3)));
         }
     }
 
@@ -152,12 +165,17 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         ReplyRow row;
         try {
             row = callOrRenew(exchange).orElse(null);
-        } catch (SQLException e) {
-            throw failed(e);
+        } catch (SQLException | RuntimeException e) {
+            throw failed(SqlFailures.asSql(e));
         }
         if (row == null) {
-            disconnect();
+            keepForNextSession();
             throw new SessionExpiredException(id);
+        }
+        if (!exchange.writes().isEmpty()
+                || !exchange.watched().isEmpty()
+                || !row.reply().changes().isEmpty()) {
+            notifications.onActivity();
         }
         if (exchange.maintenance() || stamps.isEmpty()) {
             stamps.add(row.stamp(), row.longestTimeout());
@@ -191,7 +209,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
     }
 
     private Optional<ReplyRow> call(Exchange exchange, @Nullable String obstacle) throws SQLException {
-        boolean isReconnecting = connection == null;
+        boolean isReconnecting = hasFailed;
         BorrowedConnection connected = connected();
         if (isReconnecting && database.ticker().nanos() - replyNanos > usualTimeout.toNanos()) {
             // The server may have been down, and other sessions get a whole timeout to return.
@@ -217,7 +235,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
                 steps.keys(),
                 steps.values(),
                 steps.numbers())) {
-            return BorrowedConnection.readRow(call, row -> ReplyRow.read(row, exchange, obstacle != null));
+            return connected.readRow(call, row -> ReplyRow.read(row, exchange, obstacle != null));
         }
     }
 
@@ -230,25 +248,53 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
             // An exchange that always takes longer, such as a large read, must get through in the end.
             timeout = Collections.min(List.of(timeout.multipliedBy(2), usualTimeout.multipliedBy(8)));
         }
-        disconnect();
+        if (used == null || !used.isOpen() || !isRefusal(failure)) {
+            disconnect();
+        }
+        hasFailed = true;
         return database.explain(failure);
     }
 
+    private static boolean isRefusal(SQLException failure) {
+        return SqlFailures.leavesConnectionOpen(failure)
+                || SqlFailures.stateOf(failure).equals(SqlFailures.NOT_REPLICATED);
+    }
+
     private BorrowedConnection connected() throws SQLException {
+        requireOpen();
         BorrowedConnection current = connection;
         if (current == null) {
-            borrower = Thread.currentThread();
-            try {
-                requireOpen();
-                current = database.borrow();
-                connection = current;
-            } finally {
-                borrower = null;
-            }
-            requireOpen();
+            current =
+                    connections.take(Connections.Use.SESSION, database.options().connectionTimeout(), () -> !isClosed);
+        } else if (hasFailed) {
+            current = replaceIfPossible(current);
         }
+        connection = current;
+        hasFailed = false;
+        requireOpen();
         current.setTimeout(timeout);
         return current;
+    }
+
+    /** A refusal may be tied to the connection, for example to a role that has been rotated out. */
+    private BorrowedConnection replaceIfPossible(BorrowedConnection refused) {
+        try {
+            BorrowedConnection next =
+                    connections.take(Connections.Use.BACKGROUND, usualTimeout.dividedBy(3), () -> !isClosed);
+            refused.close();
+            return next;
+        } catch (SQLException e) {
+            return refused;
+        }
+    }
+
+    private void keepForNextSession() {
+        notifications.expectSession();
+        BorrowedConnection current = connection;
+        connection = null;
+        if (current != null) {
+            connections.keep(current);
+        }
     }
 
     private void requireOpen() throws SQLException {
@@ -290,10 +336,6 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         BorrowedConnection current = connection;
         if (current != null) {
             current.abort();
-        }
-        Thread waiting = borrower;
-        if (waiting != null) {
-            waiting.interrupt();
         }
     }
 

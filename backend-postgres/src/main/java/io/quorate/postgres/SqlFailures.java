@@ -32,6 +32,7 @@ final class SqlFailures {
     // The states that only this package raises.
     static final String OTHER_PRODUCT = "QR020";
     static final String NOT_REPLICATED = "QR021";
+    static final String NO_CONNECTION = "QR029";
 
     private static final Pattern PASSWORD = Pattern.compile("(?i)(?<=password=)[^&\\s]+|(?<=://)[^/\\s]*(?=@)");
     private static final int MAX_CAUSES = 10;
@@ -90,6 +91,11 @@ final class SqlFailures {
                 && causes(failure)
                         .anyMatch(
                                 cause -> cause instanceof PSQLException known && known.getServerErrorMessage() != null);
+    }
+
+    /** Wraps an unchecked failure of a pool or a driver. */
+    static SQLException asSql(Throwable failure) {
+        return failure instanceof SQLException sql ? sql : new SQLException(messageOf(failure), failure);
     }
 
     /** Returns a failure and its causes. */

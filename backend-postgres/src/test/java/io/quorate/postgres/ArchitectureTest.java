@@ -23,7 +23,11 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
 
     @Override
     protected Set<String> threadOwners() {
-        return Set.of("io.quorate.postgres.Notifications", "io.quorate.postgres.OperatorQueries");
+        return Set.of(
+                "io.quorate.postgres.Notifications",
+                "io.quorate.postgres.Connections",
+                "io.quorate.postgres.BorrowedConnection",
+                "io.quorate.postgres.OperatorQueries");
     }
 
     @Override

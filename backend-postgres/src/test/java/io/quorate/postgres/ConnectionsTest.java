@@ -42,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
@@ -63,12 +64,15 @@ final class ConnectionsTest extends ServerTest {
         return pool;
     }
 
+    private static Backend split(DataSource sessions, DataSource listener, PostgresOptions options) {
+        return new PostgresBackend(
+                listener, options, shared -> new Connections(new Database(sessions, options, Ticker.system())));
+    }
+
     @Test
     void lockCycleTakesTwoRoundTripsOnASlowLink() throws Exception {
         TcpProxy proxy = proxy();
-        PostgresOptions options =
-                PostgresOptions.builder().notifications(server.dataSource()).build();
-        Quorate client = client("a", PostgresBackend.create(through(proxy), options), LONG);
+        Quorate client = client("a", split(through(proxy), server.dataSource(), DEFAULTS), LONG);
         await(client.lock("a").acquire().closeAsync());
         AtomicInteger trips = new AtomicInteger();
         // The driver ends each round trip with a Sync message.
@@ -166,10 +170,9 @@ final class ConnectionsTest extends ServerTest {
     void silentListenerIsReplacedAndLosesNoChange() throws Exception {
         TcpProxy proxy = proxy();
         PostgresOptions options = PostgresOptions.builder()
-                .notifications(through(proxy))
                 .connectionTimeout(Duration.ofSeconds(3))
                 .build();
-        Quorate watcher = client("watcher", PostgresBackend.create(server.dataSource(), options), TIMEOUT);
+        Quorate watcher = client("watcher", split(server.dataSource(), through(proxy), options), TIMEOUT);
         Watcher<SortedMap<Key, Entry>> view = watcher.watch(Key.of("watched"));
         eventually(() -> server.query("select count(*) " + LISTENER).equals("1"));
         String first = server.query("select pid " + LISTENER);
@@ -250,9 +253,14 @@ final class ConnectionsTest extends ServerTest {
     @Test
     void oldExchangeThatArrivesLateChangesNothing() {
         Database database = new Database(server.dataSource(), DEFAULTS, Ticker.system());
-        Notifications notifications = new Notifications(database);
+        Connections connections = new Connections(database);
+        Notifications notifications = new Notifications(database, connections);
         SessionConnection connection = own(SessionConnection.open(
-                database, notifications, SessionOptions.builder("a").build(), () -> {}));
+                database,
+                connections,
+                notifications,
+                SessionOptions.builder("a").build(),
+                () -> {}));
         Exchange creation = exchange(1, creating("a"));
         Exchange.Reply first = connection.exchange(creation);
         assertThat(connection.exchange(creation).results()).isEqualTo(first.results());

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Key;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
+import io.quorate.spi.Ticker;
 import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.RealTimeFixture;
 import io.quorate.spi.testing.ServiceState;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,7 +47,7 @@ final class PostgresFixture extends RealTimeFixture {
 
     private final List<Backend> backends = new CopyOnWriteArrayList<>();
 
-    /** The threads that have asked for a connection, with their links. */
+    /** The I/O threads of the sessions, with their links. */
     private final Map<Thread, Link> links = new ConcurrentHashMap<>();
 
     private final @Nullable PgBouncer pooler;
@@ -57,7 +59,7 @@ final class PostgresFixture extends RealTimeFixture {
     private @Nullable ServiceState stateAtClose;
     private boolean isReusable = true;
 
-    /** The proxy of one thread, which is a session's I/O thread as a rule. */
+    /** The proxy of one session. */
     private final class Link {
         private final TcpProxy proxy;
         private final AtomicBoolean losesRequest = new AtomicBoolean();
@@ -102,21 +104,29 @@ final class PostgresFixture extends RealTimeFixture {
 
     @Override
     public Backend newBackend() {
-        @SuppressWarnings("serial")
-        DataSource source = new PGSimpleDataSource() {
-            @Override
-            public Connection getConnection() throws SQLException {
-                Link link = links.computeIfAbsent(Thread.currentThread(), thread -> new Link());
-                PGSimpleDataSource proxied =
-                        PostgresServer.dataSource(link.proxy.port(), PostgresServer.DATABASE, PostgresServer.USER);
-                proxied.setSocketTimeout(5);
-                return proxied.getConnection();
-            }
-        };
-        Backend created = PostgresBackend.create(
-                source, PostgresOptions.builder().losslessFailover(true).build());
+        PostgresOptions options =
+                PostgresOptions.builder().losslessFailover(true).build();
+        // A session that shared the backend's connections would escape its faults with that of the listener.
+        Backend created =
+                new PostgresBackend(through(() -> pooler == null ? server.port() : pooler.port()), options, shared -> {
+                    Link link = links.computeIfAbsent(Thread.currentThread(), thread -> new Link());
+                    return new Connections(new Database(through(link.proxy::port), options, Ticker.system()));
+                });
         backends.add(created);
         return created;
+    }
+
+    @SuppressWarnings("serial")
+    private static DataSource through(IntSupplier port) {
+        return new PGSimpleDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                PGSimpleDataSource source =
+                        PostgresServer.dataSource(port.getAsInt(), PostgresServer.DATABASE, PostgresServer.USER);
+                source.setSocketTimeout(5);
+                return source.getConnection();
+            }
+        };
     }
 
     @Override

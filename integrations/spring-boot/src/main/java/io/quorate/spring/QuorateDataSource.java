@@ -12,7 +12,8 @@ import org.springframework.beans.factory.annotation.Qualifier;
  * only or the primary data source. {@code quorate.uri} takes precedence over both.
  *
  * <p>Declare the bean with {@code @Bean(defaultCandidate = false)} if Spring Boot should still create the application's
- * own data source. Only transactions in the marked database are fenced.
+ * own data source. Only transactions in the marked database are fenced, through whichever data source they run. So a
+ * marked data source can bypass a busy pool or PgBouncer.
  */
 @Target({ElementType.FIELD, ElementType.METHOD, ElementType.PARAMETER, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)

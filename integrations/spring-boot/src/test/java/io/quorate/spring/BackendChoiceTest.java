@@ -7,12 +7,16 @@ import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
+import io.quorate.support.Full;
 import io.quorate.support.postgres.PostgresServer;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
+import org.apache.commons.dbcp2.BasicDataSource;
+import org.awaitility.Awaitility;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -181,6 +185,66 @@ final class BackendChoiceTest {
         assertFails(
                 application.withBean(DataSource.class, () -> router).withPropertyValues("quorate.start=" + start),
                 "Give it a default target");
+    }
+
+    @Test
+    void fenceProtectsTheApplicationBesideAMarkedDataSource() {
+        on(SERVER.jdbcUrl()).withUserConfiguration(MarkedAndHidden.class).run(context -> {
+            TransactionTemplate transaction =
+                    new TransactionTemplate(new JdbcTransactionManager(context.getBean("orders", DataSource.class)));
+            LockLease lease = context.getBean(Quorate.class).lock("fenced").acquire();
+            TransactionFence fence = context.getBean(TransactionFence.class);
+            transaction.executeWithoutResult(status -> fence.protect(lease));
+
+            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
+                        fence.protect(lease);
+                        lease.closeAsync().join();
+                    }))
+                    .isInstanceOf(OwnershipLostException.class);
+        });
+    }
+
+    @Test
+    @Full
+    void leakDetectorOfTomcatEndsNoLease() {
+        org.apache.tomcat.jdbc.pool.DataSource pool = new org.apache.tomcat.jdbc.pool.DataSource();
+        pool.setDriverClassName("org.postgresql.Driver");
+        pool.setUrl(SERVER.jdbcUrl());
+        pool.setRemoveAbandoned(true);
+        pool.setRemoveAbandonedTimeout(2);
+        pool.setTimeBetweenEvictionRunsMillis(1000);
+
+        assertLeaseSurvivesNewConnections(pool);
+    }
+
+    @Test
+    @Full
+    void leakDetectorOfDbcpEndsNoLease() {
+        BasicDataSource pool = new BasicDataSource();
+        pool.setUrl(SERVER.jdbcUrl());
+        pool.setRemoveAbandonedOnMaintenance(true);
+        pool.setRemoveAbandonedTimeout(Duration.ofSeconds(2));
+        pool.setDurationBetweenEvictionRuns(Duration.ofMillis(100));
+
+        assertLeaseSurvivesNewConnections(pool);
+    }
+
+    private void assertLeaseSurvivesNewConnections(DataSource pool) {
+        application
+                .withBean(DataSource.class, () -> pool, bean -> bean.setDestroyMethodName("close"))
+                .run(context -> {
+                    Quorate quorate = context.getBean(Quorate.class);
+                    LockLease lease = quorate.lock("kept").acquire();
+                    String process = "select pid from quorate.sessions where id = "
+                            + quorate.context().session().join().id().value();
+                    for (int i = 0; i < 2; i++) {
+                        String before = SERVER.query(process);
+                        Awaitility.await()
+                                .atMost(Duration.ofSeconds(40))
+                                .until(() -> !SERVER.query(process).equals(before));
+                    }
+                    assertThat(lease.isHeld()).isTrue();
+                });
     }
 
     @Test
