@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -222,6 +223,32 @@ final class ConnectionsTest extends ServerTest {
         for (ConfigWatcher<Prices> watcher : watchers) {
             await(watcher.awaitAsync(snapshot -> snapshot.value().discount() == 3));
         }
+    }
+
+    /** The contracts see only the threads of the sessions. */
+    @Test
+    void closedBackendLeavesNoThread() throws Exception {
+        ThreadGroup group = new ThreadGroup("backend");
+        PostgresBackend backend = backend(server.dataSource());
+        FutureTask<?> use = new FutureTask<>(() -> {
+            client("a", backend, TIMEOUT).lock("a").acquire();
+            return await(backend.describe());
+        });
+        new Thread(group, use).start();
+        use.get();
+        assertThat(backendThreads(group)).contains("quorate-postgres-notifications");
+
+        backend.close();
+
+        eventually(() -> backendThreads(group).isEmpty());
+    }
+
+    private static List<String> backendThreads(ThreadGroup group) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> group.equals(thread.getThreadGroup()))
+                .map(Thread::getName)
+                .filter(name -> name.startsWith("quorate-postgres"))
+                .toList();
     }
 
     @Test
