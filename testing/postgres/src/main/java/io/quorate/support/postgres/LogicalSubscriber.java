@@ -10,7 +10,7 @@ public final class LogicalSubscriber implements AutoCloseable {
     public static final String PUBLISHER_SETTING = "wal_level = logical";
 
     private final PostgresServer publisher;
-    private final PostgresServer server = PostgresServer.start();
+    private final PostgresServer server = PostgresServer.start("wal_receiver_status_interval = 1s");
 
     private LogicalSubscriber(PostgresServer publisher) {
         this.publisher = publisher;
@@ -37,12 +37,15 @@ public final class LogicalSubscriber implements AutoCloseable {
 
     /** Waits until the subscriber has applied all confirmed commits. Throws if that takes more than a minute. */
     public void catchUp() {
-        await("select count(*) = 0 from pg_subscription_rel where srsubstate not in ('r', 's')");
+        await(server, "select count(*) = 0 from pg_subscription_rel where srsubstate not in ('r', 's')");
         String position = publisher.queryAsAdministrator("select pg_current_wal_flush_lsn()");
-        await("select latest_end_lsn >= '" + position + "' from pg_stat_subscription where relid is null");
+        // The subscriber reports a position after it has applied the messages up to it.
+        await(
+                publisher,
+                "select write_lsn >= '" + position + "' from pg_stat_replication where application_name = 'copy'");
     }
 
-    private void await(String condition) {
+    private static void await(PostgresServer server, String condition) {
         long beganNanos = System.nanoTime();
         while (!server.queryAsAdministrator(condition).equals("t")) {
             if (System.nanoTime() - beganNanos > TimeUnit.MINUTES.toNanos(1)) {
