@@ -15,6 +15,7 @@
 
   <properties>
     <flyway.version>13.15.0</flyway.version>
+    <liquibase.version>4.31.1</liquibase.version>
     <test.parallel>true</test.parallel>
   </properties>
 
@@ -55,10 +56,44 @@
       <version>${flyway.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.liquibase</groupId>
+      <artifactId>liquibase-core</artifactId>
+      <version>${liquibase.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <excludes>
+          <!-- JoinScripts writes the scripts of the jar from these parts. -->
+          <exclude>**/*.sql</exclude>
+        </excludes>
+      </resource>
+    </resources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>join-scripts</id>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <phase>process-resources</phase>
+            <configuration>
+              <skip>false</skip>
+              <executable>${java.home}/bin/java</executable>
+              <!-- Unlike "arguments", this overrides -Dexec.args of a command that runs a sample. -->
+              <commandlineArgs>-XX:TieredStopAtLevel=1 src/build/JoinScripts.java src/main/resources/db/quorate "${project.build.outputDirectory}/db/quorate"</commandlineArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
@@ -66,6 +101,7 @@
           <forkCount>1</forkCount>
           <systemPropertyVariables>
             <junit.jupiter.execution.parallel.mode.default>concurrent</junit.jupiter.execution.parallel.mode.default>
+            <liquibase.analytics.enabled>false</liquibase.analytics.enabled>
           </systemPropertyVariables>
         </configuration>
       </plugin>

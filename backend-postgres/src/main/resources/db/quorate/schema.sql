@@ -1,8 +1,8 @@
--- The schema of Quorate's PostgreSQL backend, version 1. It needs PostgreSQL 14 or newer, and no superuser.
+-- The schema of Quorate's PostgreSQL backend. It needs PostgreSQL 14 or newer, and no superuser.
 --
--- The file is one statement, which does nothing if the tables exist. For another schema name, replace the lower-case
--- name wherever it occurs.
--- The role that runs the file owns the tables. Any other role needs only:
+-- The file is one statement. It creates or upgrades the schema, and leaves one of the same or a newer version alone.
+-- It inserts no row, so it also prepares a logical subscriber. For another schema name, replace the lower-case word
+-- wherever it occurs. A role that does not own the tables needs only:
 --
 --   grant usage on schema quorate to app;
 --   grant execute on all routines in schema quorate to app;
@@ -22,24 +22,55 @@
 -- Variables name their types with pg_catalog. The server resolves these once for each connection, so a caller could
 -- otherwise slip in a temporary type whose checks then run with the owner's rights.
 
-do $script$ begin
+do $script$
+declare
+    -- Rises with each release that changes any part of this script.
+    v_version constant int := 1;
+    -- The last version that changed a table.
+    v_tables_version constant int := 1;
+    -- The oldest version whose clients these routines serve.
+    v_oldest_client constant int := 1;
+
+    v_schema constant name := trim('"' from 'quorate');
+    v_former_role constant text := current_setting('role');
+    v_former_lock_timeout constant text := current_setting('lock_timeout');
+    v_former_routines oid[];
+    v_installed int := 0;
+begin
 
 -- Instances that start together wait here for the first one.
-perform pg_advisory_xact_lock(hashtext('schema quorate'));
-if exists (select from pg_proc p join pg_namespace n on n.oid = p.pronamespace
-        where n.nspname = trim('"' from 'quorate') and p.proname = 'versions') then
+perform pg_advisory_xact_lock(hashtext('schema ' || v_schema));
+v_former_routines := array(
+    select p.oid from pg_proc p join pg_namespace n on n.oid = p.pronamespace where n.nspname = v_schema);
+if exists (select from pg_proc where oid = any (v_former_routines) and proname = 'versions') then
+    v_installed := (select max(version) from unnest(quorate.versions()) version);
+end if;
+if v_installed >= v_version then
     return;
 end if;
 
--- "if not exists" would need the right to create a schema even where it exists.
-if not exists (select from pg_namespace where nspname = trim('"' from 'quorate')) then
-    create schema quorate;
+\ir install/publications.sql
+\ir install/owner.sql
+
+-- Replacing a routine blocks no client. Changing a table or a view does, even while it waits for the lock. So an
+-- attempt gives up long before a lease is at risk or the server looks for a deadlock.
+perform set_config('lock_timeout', '50ms', true);
+for v_attempt in 1 .. 10 loop
+begin
+
+if v_installed = 0 then
+\ir tables.sql
+end if;
+if v_installed < v_tables_version then
+    -- Clients lock the head before other tables, so they wait here without holding one.
+    lock quorate.head;
+\ir migrations.sql
 end if;
 
--- The versions of this file whose clients the schema can serve.
-create function quorate.versions() returns int[] language sql immutable as $$ select array[1] $$;
+-- The versions whose clients the schema can serve. The last one is its own.
+execute format('create or replace function quorate.versions() returns int[] language sql stable as %L',
+    format('select array(select generate_series(%s, %s))', v_oldest_client, v_version));
 
-\ir tables.sql
 \ir routines/rows.sql
 \ir routines/keys.sql
 \ir routines/epochs.sql
@@ -50,16 +81,25 @@ create function quorate.versions() returns int[] language sql immutable as $$ se
 \ir routines/sessions.sql
 \ir routines/fence.sql
 \ir routines/operators.sql
+\ir routines/repair.sql
+\ir install/triggers.sql
 \ir routines/rights.sql
 
-insert into quorate.head (revision, epoch_stamp, epoch_xid, epoch_began_at, origin, timeline)
-select start, start * 1000, pg_current_xact_id()::text::bigint, quorate.clock(), quorate.origin(), quorate.timeline()
-from quorate.revision_by_clock() start;
+exit;
+exception when lock_not_available or deadlock_detected then
+    if v_attempt = 10 then
+        raise 'the upgrade of the schema % to version % must lock tables that are in use (%); nothing has changed, so '
+            'try again when pg_dump or the long transaction has ended', v_schema, v_version, (
+                select string_agg(distinct coalesce('process ' || pid, 'a prepared transaction'), ', ')
+                from pg_locks join pg_class c on c.oid = relation join pg_database d on d.oid = database
+                where relnamespace = 'quorate'::regnamespace and datname = current_database())
+            using errcode = 'QR004';
+    end if;
+    perform pg_sleep(0.15);
+end;
+end loop;
 
-create constraint trigger fence after insert on quorate.fences deferrable initially deferred
-for each row execute function quorate.check_fence();
-
--- Also for connections whose session_replication_role switches ordinary triggers off.
-alter table quorate.fences enable always trigger fence;
+-- A migration tool continues in the same transaction.
+perform set_config('role', v_former_role, true), set_config('lock_timeout', v_former_lock_timeout, true);
 
 end $script$;

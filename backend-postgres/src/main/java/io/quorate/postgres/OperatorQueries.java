@@ -79,12 +79,12 @@ final class OperatorQueries {
 
     private BackendView status(BorrowedConnection connection) throws SQLException {
         long beganNanos = database.ticker().nanos();
-        boolean hasSchema = new Schema(database, connection).exists();
+        boolean hasSchema = new Schema(database, connection).checkExists();
         Duration latency = Duration.ofNanos(database.ticker().nanos() - beganNanos);
         if (!hasSchema) {
             boolean isStandby = connection.queryRow(row -> row.getBoolean(1), "select pg_is_in_recovery()");
             BackendView.Member server = BackendView.Member.of(KIND, isStandby ? Role.FOLLOWER : Role.STANDALONE);
-            return new BackendView(KIND, !isStandby && database.options().createSchema(), List.of(server));
+            return new BackendView(KIND, !isStandby, List.of(server));
         }
         try {
             return connection.queryRow(

@@ -80,8 +80,8 @@ public final class PostgresOptions {
         }
 
         /**
-         * Sets whether the backend creates its tables if they are missing, which is the default. Switch it off if a
-         * migration tool runs the resource {@code db/quorate/schema.sql}.
+         * Sets whether the backend creates a missing schema and upgrades an older one, which is the default. Switch it
+         * off if Flyway, Liquibase or an administrator runs the scripts below {@code db/quorate} in the jar.
          */
         public Builder createSchema(boolean create) {
             this.createSchema = create;

@@ -11,28 +11,44 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Checks that a server can serve this release, and creates Quorate's tables if they are missing. */
+/** Checks that a server can serve this release, and creates or upgrades Quorate's schema. */
 final class Schema {
 
     static final String SCRIPT = "/db/quorate/schema.sql";
 
     private static final Logger log = BackendText.logger(Schema.class);
 
-    private static final int VERSION = 1;
+    private static final int VERSION = versionOf(script());
+    private static final String FILE = "the file db/quorate/schema.sql from the jar of quorate-backend-postgres";
     private static final int OLDEST_SERVER = 14;
 
     private static final String INSPECT = """
             select current_setting('server_version_num')::int / 10000, current_setting('server_encoding'),
-                pg_is_in_recovery(), exists (select from pg_proc p join pg_namespace n on n.oid = p.pronamespace
-                    where n.nspname = ? and p.proname = 'versions')""";
+                pg_is_in_recovery(), current_database(),
+                (select min(proowner::regrole::text) from pg_proc
+                    where pronamespace = n.oid and proname in ('advance_epoch', 'versions')),
+                exists (select from pg_trigger join pg_class c on c.oid = tgrelid
+                    where relnamespace = n.oid and tgname = 'fence'),
+                exists (select from pg_subscription_rel join pg_class c on c.oid = srrelid
+                    join pg_subscription s on s.oid = srsubid where relnamespace = n.oid and subenabled)
+            from (select to_regnamespace(quote_ident(?))::oid) n (oid)""";
 
-    private record Server(int version, String encoding, boolean isStandby, boolean hasSchema) {}
+    /** The owner is null without a schema. A restore creates triggers after the rows, so one shows completeness. */
+    private record Server(
+            int version,
+            String encoding,
+            boolean isStandby,
+            String database,
+            @Nullable String owner,
+            boolean isComplete,
+            boolean isSubscriber) {}
 
     private final Database database;
     private final BorrowedConnection connection;
@@ -58,50 +74,99 @@ final class Schema {
         if (server.isStandby()) {
             throw new SQLException("the server is a standby", SqlFailures.STANDBY);
         }
-        if (!server.hasSchema()) {
-            create();
+        if (server.isSubscriber()) {
+            throw unusable("a logical subscription writes to the schema " + name
+                    + "; connect to the publisher, or disable the subscription if this server has taken over");
         }
-        List<Integer> versions = connection.queryRow(
-                row -> List.of((Integer[]) row.getArray(1).getArray()), database.sql("select quorate.versions()"));
+        if (!checkExists(server)) {
+            install(
+                    "the tables of Quorate could not be created",
+                    "let an administrator run CREATE SCHEMA " + name + " AUTHORIZATION <role>, or run " + FILE);
+        } else if (!server.isComplete()) {
+            throw unusable("the schema " + name + " is incomplete; wait for the end of its restore, or repeat that");
+        }
+        requireVersion(server);
+    }
+
+    private void requireVersion(Server server) throws SQLException {
+        List<Integer> versions = versions(server);
+        int installed = Collections.max(versions);
+        if (installed < VERSION) {
+            String problem = "the schema " + name + " has version " + installed + ", and this release needs " + VERSION;
+            String advice = "run your migrations, or " + FILE + ", as a member of the role " + server.owner();
+            if (!database.options().createSchema()) {
+                throw unusable(problem + "; " + advice + ", or allow createSchema");
+            }
+            install(problem, advice);
+            versions = versions(server);
+        }
         if (!versions.contains(VERSION)) {
             throw unusable("the schema " + name + " comes from a newer release of Quorate: it serves the versions "
                     + versions + ", and this release needs " + VERSION + "; upgrade the application");
         }
     }
 
-    boolean exists() throws SQLException {
-        return inspect().hasSchema();
+    private List<Integer> versions(Server server) throws SQLException {
+        try {
+            return connection.queryRow(
+                    row -> List.of((Integer[]) row.getArray(1).getArray()), database.sql("select quorate.versions()"));
+        } catch (SQLException e) {
+            if (isDenied(e) && server.owner() != null) {
+                throw new AccessDeniedException(
+                        database.explain(e).getMessage() + "; if the owner is a temporary login, run instead:"
+                                + " REASSIGN OWNED BY " + server.owner() + " TO <group of all logins>",
+                        null);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns whether the schema exists. Throws if it is missing and this backend must not create it. */
+    boolean checkExists() throws SQLException {
+        return checkExists(inspect());
+    }
+
+    private boolean checkExists(Server server) {
+        if (server.owner() == null && !database.options().createSchema()) {
+            throw unusable("the database " + server.database() + " has no tables of Quorate in the schema " + name
+                    + ", and none were created; check both names, or run " + FILE + ", or set createSchema=true");
+        }
+        return server.owner() != null;
     }
 
     private Server inspect() throws SQLException {
         return connection.queryRow(
-                row -> new Server(row.getInt(1), row.getString(2), row.getBoolean(3), row.getBoolean(4)),
+                row -> new Server(
+                        row.getInt(1),
+                        row.getString(2),
+                        row.getBoolean(3),
+                        row.getString(4),
+                        row.getString(5),
+                        row.getBoolean(6),
+                        row.getBoolean(7)),
                 INSPECT,
                 name);
     }
 
-    private void create() throws SQLException {
-        String advice = "run the file db/quorate/schema.sql from the jar of quorate-backend-postgres";
-        if (!database.options().createSchema()) {
-            throw unusable("the schema " + name + " has no tables of Quorate; " + advice + ", or allow createSchema");
-        }
+    /** Runs the script. The arguments explain a missing right. */
+    private void install(String problem, String advice) throws SQLException {
         try {
             // At a higher level, an instance that has waited for another one would not see the tables of that one.
             connection.execute(
                     "begin isolation level read committed; set local idle_in_transaction_session_timeout = '10s'; "
                             + database.sql(script()) + "commit");
-            log.info("The tables of Quorate were created in the schema {}", name);
+            log.info("Version {} of Quorate's tables and routines was installed in the schema {}", VERSION, name);
         } catch (SQLException e) {
             rollBack();
-            if (SqlFailures.stateOf(e).equals("42501")) {
-                throw new AccessDeniedException(
-                        "the tables of Quorate could not be created: " + SqlFailures.describe(e)
-                                + "; let an administrator run CREATE SCHEMA " + name + " AUTHORIZATION <role>, or "
-                                + advice,
-                        null);
+            if (isDenied(e)) {
+                throw new AccessDeniedException(problem + ": " + SqlFailures.describe(e) + "; " + advice, null);
             }
             throw e;
         }
+    }
+
+    private static boolean isDenied(SQLException failure) {
+        return SqlFailures.stateOf(failure).equals("42501");
     }
 
     private void rollBack() {
@@ -112,14 +177,17 @@ final class Schema {
         }
     }
 
-    static String script() {
-        return Pattern.compile("(?m)^\\\\ir (.*)")
-                .matcher(read(SCRIPT))
-                .replaceAll(line -> Matcher.quoteReplacement(read("/db/quorate/" + line.group(1))));
+    static int versionOf(String script) {
+        return Integer.parseInt(Pattern.compile("v_version constant int := (\\d+)")
+                .matcher(script)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
     }
 
-    private static String read(String file) {
-        try (InputStream script = requireNonNull(Schema.class.getResourceAsStream(file), file)) {
+    static String script() {
+        try (InputStream script = requireNonNull(Schema.class.getResourceAsStream(SCRIPT), SCRIPT)) {
             return new String(script.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -28,6 +28,7 @@ final class SqlFailures {
     static final String LEASE_ENDED = "QR001";
     static final String STANDBY = "QR002";
     static final String OTHER_DATABASE = "QR003";
+    static final String SCHEMA_NOT_READY = "QR004";
 
     // The states that only this package raises.
     static final String OTHER_PRODUCT = "QR020";
@@ -61,6 +62,7 @@ final class SqlFailures {
             case NOT_REPLICATED -> unavailable(Reason.NO_QUORUM, "PostgreSQL did not confirm a commit: " + text);
             case DISK_FULL -> unavailable(Reason.STORAGE_FULL, "the disk of PostgreSQL is full: " + text);
             case "53200", "53300", LOCK_TIMEOUT -> unavailable(Reason.OVERLOADED, "PostgreSQL is overloaded: " + text);
+            case SCHEMA_NOT_READY -> unavailable(Reason.UNREACHABLE, text);
             case OTHER_PRODUCT ->
                 unavailable(
                         Reason.UNREACHABLE,

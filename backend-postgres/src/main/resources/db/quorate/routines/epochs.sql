@@ -67,8 +67,10 @@ begin
     if pg_is_in_recovery() then
         perform quorate.refuse_standby();
     end if;
-    select * into strict v_head from quorate.head order by bucket desc limit 1;
-    if v_head.origin <> quorate.origin() then
+    select * into v_head from quorate.head order by bucket desc limit 1;
+    if not found then
+        return quorate.create_head();
+    elsif v_head.origin <> quorate.origin() then
         return quorate.advance_epoch(v_head.epoch, 0, 0, true);
     elsif v_head.timeline <> quorate.timeline() then
         return quorate.advance_epoch(v_head.epoch, 0, 0, not p_lossless);

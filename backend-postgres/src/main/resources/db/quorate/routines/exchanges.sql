@@ -128,6 +128,8 @@ declare
     v_results pg_catalog.bytea;
     v_reply pg_catalog.bytea[];
 begin
+    -- An upgrade relies on this order of locks.
+    lock quorate.head in access share mode;
     select number >= p_number, concat(' ', stamp, ' ', number >= p_number), textsend(array_to_string(results, ';'))
     into v_is_served, v_state, v_results from quorate.sessions
     where id = p_session and not ended and stamp >= p_stamp order by bucket desc limit 1 for update;

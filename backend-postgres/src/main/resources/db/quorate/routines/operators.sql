@@ -55,11 +55,11 @@ language sql stable security definer set lock_timeout = '1s' as $$
         oldest.age, oldest.holder,
         array(select 'the session of ' || owner || ' has to wait: ' || obstacle from quorate.current_sessions
             where obstacle is not null and quorate.is_over(blocked_at, 1000) order by blocked_at limit 3)
-    from quorate.current_head, quorate.oldest_snapshot oldest
+    from quorate.oldest_snapshot oldest left join quorate.current_head on true
 $$;
 
 -- Deletes a key with everything below it, notifies the watchers, and returns the number of entries. A plain DELETE
--- would bypass the watches. Commit at once: all other writes wait until then.
+-- skips the entries of sessions. Commit at once: all other writes wait until then.
 create or replace function quorate.delete_key(p_key text) returns int language plpgsql security definer as $$
 declare
     v_revision bigint;

@@ -1,12 +1,24 @@
-do $$
 declare
-    v_function regprocedure;
+    v_routine regprocedure;
+    -- The roles that could use the former version.
+    v_users text := (
+        select string_agg(case grantee when 0 then 'public' else grantee::regrole::text end, ', ')
+        from pg_proc, aclexplode(coalesce(proacl, acldefault('f', proowner)))
+        where oid = any (v_former_routines) and proname = 'versions');
 begin
-    for v_function in select oid from pg_proc where pronamespace = 'quorate'::regnamespace and prosecdef loop
+    for v_routine in select oid from pg_proc where pronamespace = 'quorate'::regnamespace and prosecdef loop
         -- The tables are often empty when they are analyzed, and full a moment later. Plans must use the indexes.
         execute format('alter function %s set search_path = pg_catalog, pg_temp set enable_seqscan = off
-            set enable_bitmapscan = off set jit = off set plan_cache_mode = force_generic_plan', v_function);
+            set enable_bitmapscan = off set jit = off set plan_cache_mode = force_generic_plan', v_routine);
     end loop;
-end $$;
 
-revoke execute on all routines in schema quorate from public;
+    -- A replaced routine keeps its rights.
+    for v_routine in
+        select oid from pg_proc where pronamespace = 'quorate'::regnamespace and oid <> all (v_former_routines)
+    loop
+        execute format('revoke execute on routine %s from public', v_routine);
+        if v_users is not null then
+            execute format('grant execute on routine %s to %s', v_routine, v_users);
+        end if;
+    end loop;
+end;

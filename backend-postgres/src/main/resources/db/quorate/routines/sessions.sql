@@ -7,8 +7,10 @@ begin
         raise 'a session timeout must be between 500 ms and 1 minute' using errcode = 'invalid_parameter_value';
     end if;
     perform quorate.commit_durably(2000);
+    perform quorate.merge_heads();
     v_head := quorate.checked_head(p_lossless);
     update quorate.current_head set longest_timeout_ms = p_timeout_ms where longest_timeout_ms < p_timeout_ms;
+    perform quorate.note_longest_timeout();
     -- Random, because a counter would repeat the ids of sessions that a failover has lost.
     id := ('x' || left(md5(gen_random_uuid()::text), 15))::bit(60)::bigint + 1;
     stamp := quorate.stamp(v_head);

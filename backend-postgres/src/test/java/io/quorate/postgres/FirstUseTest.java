@@ -1,6 +1,5 @@
 package io.quorate.postgres;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -16,8 +15,6 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -68,29 +65,26 @@ final class FirstUseTest extends ServerTest {
     }
 
     @Test
-    void flywayCanTakeOverASchemaThatAClientHasCreated(@TempDir Path migrations) throws Exception {
+    void flywayCanTakeOverASchemaThatAClientHasCreated() throws Exception {
         LockLease lease = client("a").lock("a").acquire();
 
-        migrate(migrations);
+        migrate();
 
         assertThat(client("b").lock("a").tryAcquire()).isEmpty();
         assertThat(lease.isHeld()).isTrue();
     }
 
-    private void migrate(Path migrations) throws IOException {
-        try (InputStream script = requireNonNull(PostgresBackend.class.getResourceAsStream(Schema.SCRIPT))) {
-            Files.copy(script, migrations.resolve("V1__quorate.sql"));
-        }
+    private void migrate() {
         Flyway.configure()
                 .dataSource(server.dataSource())
-                .locations("filesystem:" + migrations)
+                .locations("classpath:db/quorate/flyway")
                 .load()
                 .migrate();
     }
 
     @Test
-    void roleWithoutRightsOnTablesUsesASchemaFromFlyway(@TempDir Path migrations) throws Exception {
-        migrate(migrations);
+    void roleWithoutRightsOnTablesUsesASchemaFromFlyway() throws Exception {
+        migrate();
         server.administer("create role worker login");
         DataSource worker = PostgresServer.dataSource(server.port(), PostgresServer.DATABASE, "worker");
         assertThatThrownBy(() -> client("a", worker))
@@ -126,6 +120,12 @@ final class FirstUseTest extends ServerTest {
         create temp table fences (keys pg_temp.bait[], revisions bigint[]);
         create trigger t after insert on fences for each row execute function quorate.check_fence();
         insert into fences values (array[row(1)::pg_temp.bait], '{-1}')""",
+                """
+        create temp table head (a int);
+        create trigger t before truncate on head execute function quorate.filter_truncate();
+        create trigger u after truncate on head execute function quorate.filter_truncate();
+        insert into head values (1); alter table head add check (pg_temp.attack()); grant all on head to public;
+        truncate head""",
                 // A function that is compiled with a type of the attacker, and then called with the owner's rights.
                 """
         create domain pg_temp.text as pg_catalog.text check (pg_temp.attack());
@@ -215,13 +215,13 @@ final class FirstUseTest extends ServerTest {
         client("a").close();
         String versions =
                 "create or replace function quorate.versions() returns int[] language sql as 'select array[%s]'";
-        server.query(versions.replace("%s", "2"));
+        server.query(versions.replace("%s", "" + NextRelease.VERSION));
         assertThatThrownBy(() -> client("b"))
                 .isInstanceOf(BackendUnavailableException.class)
                 .hasMessageContaining("newer release");
         assertThat(server.query("select count(*) from quorate.sessions")).isEqualTo("0");
 
-        server.query(versions.replace("%s", "1, 2"));
+        server.query(versions.replace("%s", (NextRelease.VERSION - 1) + ", " + NextRelease.VERSION));
 
         assertThat(client("b").lock("a").acquire().isHeld()).isTrue();
     }

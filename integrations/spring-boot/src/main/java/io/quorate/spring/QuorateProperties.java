@@ -50,7 +50,7 @@ record QuorateProperties(
      * The backend on the data source of the application.
      *
      * @param schema Schema that has the tables of Quorate and nothing else.
-     * @param createSchema Whether to create the tables if they are missing.
+     * @param createSchema Whether to create and upgrade the schema.
      * @param losslessFailover Whether a failover of the database never loses a commit. If so, writes continue at once
      *     after it.
      */

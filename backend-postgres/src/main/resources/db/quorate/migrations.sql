@@ -1,0 +1,3 @@
+-- Changes to the tables of version 1, which a new schema runs too. Add a block "if v_installed < 2 then ... end if;",
+-- and raise v_tables_version. Clients wait meanwhile, so a step must not rewrite a table. Logical subscribers run it
+-- before their publisher, so a new column needs a default or must allow null.

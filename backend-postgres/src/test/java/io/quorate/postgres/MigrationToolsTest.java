@@ -1,0 +1,121 @@
+package io.quorate.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Quorate;
+import io.quorate.lease.LockLease;
+import io.quorate.spi.Backend;
+import io.quorate.support.Gate;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import liquibase.Liquibase;
+import liquibase.Scope;
+import liquibase.changelog.FastCheckService;
+import liquibase.database.jvm.JdbcConnection;
+import liquibase.resource.ClassLoaderResourceAccessor;
+import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Flyway and Liquibase run the migrations of the jar beside the application's own ones. */
+@Gate
+final class MigrationToolsTest extends ServerTest {
+
+    @ParameterizedTest
+    @CsvSource({"quorate, flyway", "order, named"})
+    void flywayInstallsUpgradesAndNeverDowngrades(String schema, String folder, @TempDir Path own, @TempDir Path next)
+            throws Exception {
+        Files.writeString(own.resolve("V1__orders.sql"), "create table orders (id int)");
+        flyway(schema, own, "classpath:db/quorate/" + folder);
+        LockLease lease = hold(schema);
+
+        Files.writeString(own.resolve("V2__price.sql"), "alter table orders add price int");
+        flyway(schema, own, "filesystem:" + writeNextRelease(next));
+        flyway(schema, own, "classpath:db/quorate/" + folder);
+
+        assertUpgraded(schema, lease);
+    }
+
+    private void flyway(String schema, Path own, String location) {
+        Flyway flyway = Flyway.configure()
+                .dataSource(server.dataSource())
+                .locations("filesystem:" + own, location)
+                .placeholders(location.endsWith("/flyway") ? Map.of() : Map.of("quorate_schema", schema))
+                .validateMigrationNaming(true)
+                .load();
+        flyway.migrate();
+        flyway.validate();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"quorate", "order"})
+    @ResourceLock("liquibase")
+    void liquibaseInstallsUpgradesAndNeverDowngrades(String schema, @TempDir Path own) throws Exception {
+        Path changelog = Files.writeString(own.resolve("changelog.yaml"), """
+                databaseChangeLog:
+                  - include: {file: db/quorate/liquibase.xml}
+                  - changeSet: {id: 1, author: shop, changes: [sql: {sql: create table orders (id int)}]}
+                """);
+        Path jar = Path.of(
+                Schema.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        liquibase(schema, own, jar);
+        LockLease lease = hold(schema);
+
+        Path next = own.resolve("next");
+        writeNextRelease(next);
+        Files.copy(jar.resolve("db/quorate/liquibase.xml"), next.resolve("db/quorate/liquibase.xml"));
+        Files.writeString(
+                changelog,
+                Files.readString(changelog) + "  - changeSet: {id: 2, author: shop,"
+                        + " changes: [sql: {sql: alter table orders add price int}]}");
+        liquibase(schema, own, next);
+        liquibase(schema, own, jar);
+
+        assertUpgraded(schema, lease);
+    }
+
+    @SuppressWarnings("deprecation") // Spring Boot calls Liquibase in the same way.
+    private void liquibase(String schema, Path own, Path jar) throws Exception {
+        // Otherwise Liquibase remembers in this process that the database is up to date.
+        Scope.getCurrentScope().getSingleton(FastCheckService.class).clearCache();
+        try (URLClassLoader path = new URLClassLoader(
+                        new URL[] {own.toUri().toURL(), jar.toUri().toURL()}, null);
+                Liquibase tool = new Liquibase(
+                        "changelog.yaml",
+                        new ClassLoaderResourceAccessor(path),
+                        new JdbcConnection(server.dataSource().getConnection()))) {
+            if (!schema.equals("quorate")) {
+                tool.setChangeLogParameter("quorate_schema", schema);
+            }
+            tool.update();
+        }
+    }
+
+    private static Path writeNextRelease(Path root) throws IOException {
+        Path folder = Files.createDirectories(root.resolve("db/quorate/named"));
+        Files.writeString(
+                folder.resolve("R__quorate.sql"),
+                new NextRelease(true).script().replaceAll("\\bquorate\\b", "\"\\${quorate_schema}\""));
+        return folder;
+    }
+
+    private LockLease hold(String schema) throws InterruptedException {
+        return own(Quorate.open(server.uri() + "?createSchema=false&schema=" + schema))
+                .lock("a")
+                .acquire();
+    }
+
+    private void assertUpgraded(String schema, LockLease lease) throws Exception {
+        Backend next = new NextRelease(true).backend(server.uri() + "?createSchema=false&schema=" + schema);
+        assertThat(client("next", next, TIMEOUT).lock("a").tryAcquire()).isEmpty();
+        assertThat(lease.isHeld()).isTrue();
+        assertThat(server.query("select count(price) from orders")).isEqualTo("0");
+    }
+}
