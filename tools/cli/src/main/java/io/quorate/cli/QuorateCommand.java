@@ -83,6 +83,10 @@ public final class QuorateCommand implements Runnable {
     /** The subcommands that connect to no backend. */
     private static final Set<String> LOCAL = Set.of("serve", "recover", "log");
 
+    /** The subcommands that may create or upgrade a PostgreSQL schema. All others need existing data. */
+    private static final Set<String> CREATORS =
+            Set.of("quorate lock", "quorate lead", "quorate restore", "quorate config apply", "quorate config publish");
+
     /** Opens clients, so that tests can use a quorum in their own process. */
     @FunctionalInterface
     interface Opener {
@@ -92,6 +96,7 @@ public final class QuorateCommand implements Runnable {
     private final Opener opener;
     private final Map<String, String> environment;
     private final SecuredBackends secured = new SecuredBackends();
+    private boolean createsSchema;
 
     @Mixin
     private Credentials.OfSource credentials = new Credentials.OfSource();
@@ -163,9 +168,15 @@ public final class QuorateCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "--tls-* and --digest-file are for clients, and have no effect on " + name);
         }
+        createsSchema = parsed.asCommandLineList().stream()
+                .anyMatch(line -> CREATORS.contains(line.getCommandSpec().qualifiedName()) && !isDryRun(line));
         try (secured) {
             return new RunLast().execute(parsed);
         }
+    }
+
+    private static boolean isDryRun(CommandLine line) {
+        return line.getParseResult().hasMatchedOption("--dry-run");
     }
 
     /** Java replaces bytes that are no text in the locale, so that a command or a value would change in silence. */
@@ -281,7 +292,11 @@ public final class QuorateCommand implements Runnable {
             throw new IllegalArgumentException(
                     "name the backend with --uri or in QUORATE_CLI_URI, for example postgresql://app@localhost/shop or zookeeper://localhost:2181/shop");
         }
-        return uri;
+        if (createsSchema || !uri.matches("(?i)postgres(ql)?:.*") || uri.matches(".*[?&]createSchema=.*")) {
+            return uri;
+        }
+        String base = uri.replaceFirst("\\?$", "");
+        return base + (base.contains("?") ? "&" : "?") + "createSchema=false";
     }
 
     private Quorate.Builder builder() {

@@ -1,0 +1,110 @@
+package io.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.support.postgres.PostgresServer;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
+
+/** Runs each command on a database that Quorate has never used. */
+final class WrongDatabaseTest {
+
+    /** These write the first data, or use no URI. */
+    private static final Set<String> EXEMPT = Set.of(
+            "lock",
+            "lead",
+            "restore",
+            "config apply",
+            "member",
+            "recover",
+            "serve",
+            "log check",
+            "log dump",
+            "log salvage",
+            "generate-completion");
+
+    /** The arguments of the commands for which a number for each required one is not enough. */
+    private static final Map<String, String> ARGUMENTS = Map.of(
+            "backup",
+            "FILE",
+            "config export",
+            "a FILE.json",
+            "move",
+            "--cancel",
+            "breaker override",
+            "a disabled --because test",
+            "config publish",
+            "a b=c --dry-run");
+
+    @AutoClose
+    private static final PostgresServer SERVER = PostgresServer.start();
+
+    static Stream<String> commands() {
+        return leaves(commandLine())
+                .map(line -> line.getCommandSpec().qualifiedName().substring("quorate ".length()))
+                .filter(name -> !EXEMPT.contains(name));
+    }
+
+    private static Stream<CommandLine> leaves(CommandLine line) {
+        return line.getSubcommands().isEmpty()
+                ? Stream.of(line)
+                : line.getSubcommands().values().stream().flatMap(WrongDatabaseTest::leaves);
+    }
+
+    private static CommandLine commandLine() {
+        return QuorateCommand.commandLine((builder, uri) -> {
+            try {
+                builder.open(uri).close();
+            } catch (BackendUnavailableException e) {
+                // Also ends "inspect", which would print the message and wait for the backend.
+                throw new IllegalArgumentException(e.getMessage());
+            }
+            throw new IllegalArgumentException("a session was opened");
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("commands")
+    void commandCreatesNoSchemaAndSaysSo(String name, @TempDir Path directory) {
+        List<String> arguments = new ArrayList<>(List.of("--uri", SERVER.uri()));
+        CommandLine command = commandLine();
+        for (String word : name.split(" ", -1)) {
+            arguments.add(word);
+            command = command.getSubcommands().getOrDefault(word, command);
+        }
+        if (ARGUMENTS.containsKey(name)) {
+            Stream.of(ARGUMENTS.get(name).split(" ", -1))
+                    .forEach(word -> arguments.add(
+                            word.replace("FILE", directory.resolve("file").toString())));
+        } else {
+            command.getCommandSpec()
+                    .requiredArgs()
+                    .forEach(argument -> arguments.add(
+                            argument instanceof CommandLine.Model.OptionSpec option
+                                    ? option.longestName() + "=1"
+                                    : "1"));
+        }
+        StringWriter printed = new StringWriter();
+
+        int status = commandLine()
+                .setOut(new PrintWriter(printed))
+                .setErr(new PrintWriter(printed))
+                .execute(arguments.toArray(String[]::new));
+
+        assertThat(printed.toString()).contains("the database shop has no tables of Quorate");
+        assertThat(status).isNotZero();
+        assertThat(SERVER.query("select to_regnamespace('quorate')")).isEqualTo("null");
+    }
+}
