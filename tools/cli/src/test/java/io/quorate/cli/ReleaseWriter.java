@@ -134,7 +134,7 @@ final class ReleaseWriter {
                         requireNonNull(PostgresBackend.class.getResourceAsStream("/db/quorate/schema.sql"))) {
             old.fill(newDirectory());
             Files.copy(schema, directory.resolve("schema.sql"));
-            Files.writeString(directory.resolve("rows.sql"), "delete from quorate.head;\n" + rows(server) + ADOPT);
+            Files.writeString(directory.resolve("rows.sql"), rows(server) + ADOPT);
             ReleaseFiles.pack(directory, release.resolve("postgres.zip"));
         }
     }

@@ -23,9 +23,9 @@ import org.postgresql.ds.PGSimpleDataSource;
 /**
  * A PostgreSQL server on loopback, in a temporary directory.
  *
- * <p>It uses the newest installed PostgreSQL, or the one in the directory that {@code QUORATE_POSTGRES} names. Without
- * one, it unpacks a bundled build. The role {@value #USER} owns the database {@value #DATABASE}, is no superuser, and
- * needs no password. Roles whose name is {@code guarded} need their password.
+ * <p>It uses the newest installed PostgreSQL, or the one in the directory that {@code QUORATE_TEST_POSTGRES} names.
+ * Without one, it unpacks a bundled build. The role {@value #USER} owns the database {@value #DATABASE}, is no
+ * superuser, and needs no password. Roles whose name is {@code guarded} need their password.
  */
 public final class PostgresServer implements AutoCloseable {
 

@@ -28,7 +28,7 @@ import org.tukaani.xz.XZInputStream;
 final class Programs {
 
     /** Names the directory with the programs. The value {@code bundled} selects the fallback. */
-    private static final String VARIABLE = "QUORATE_POSTGRES";
+    private static final String VARIABLE = "QUORATE_TEST_POSTGRES";
 
     private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
     private static final int OLDEST_VERSION = 14;
