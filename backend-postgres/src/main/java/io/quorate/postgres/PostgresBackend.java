@@ -106,8 +106,8 @@ public final class PostgresBackend implements Backend {
     }
 
     /**
-     * Describes the server as one member. Its alert reports writes that are held back after a failover, and an old
-     * snapshot that keeps dead rows from being removed.
+     * Describes the server as one member. Its alert reports writes that are held back after a failover, sessions that
+     * have to wait and the transactions that block them, and an old snapshot that keeps dead rows from being removed.
      */
     @Override
     public CompletableFuture<BackendView> describe() {
