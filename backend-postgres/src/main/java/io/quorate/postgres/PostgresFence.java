@@ -150,10 +150,10 @@ public final class PostgresFence {
                 case "42501" ->
                     throw new SQLException(
                             backend.database()
-                                    .sql(
-                                            "the role of this connection may not use the fence; let the owner of the schema run:"
-                                                    + " GRANT USAGE ON SCHEMA quorate TO <role>;"
-                                                    + " GRANT EXECUTE ON FUNCTION quorate.protect TO <role>"),
+                                    .sql("the role of this connection may not use the fence;"
+                                            + " let the owner of the schema run:"
+                                            + " GRANT USAGE ON SCHEMA quorate TO <role>;"
+                                            + " GRANT EXECUTE ON FUNCTION quorate.protect TO <role>"),
                             e.getSQLState(),
                             e);
                 default -> throw e;

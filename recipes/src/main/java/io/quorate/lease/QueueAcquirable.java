@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
+import io.quorate.internal.LockHook;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.RecipeContext;
 import java.time.Duration;
@@ -34,7 +35,8 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
 
     @Override
     public L acquire() throws InterruptedException {
-        return context.awaitForever(waiting(Runnable::run)::begin);
+        Runnable afterGrant = beforeWaiting();
+        return granted(context.awaitForever(waiting(Runnable::run)::begin), afterGrant);
     }
 
     @Override
@@ -42,7 +44,22 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
         requireNonNull(atMost, "atMost");
         context.ensureNotInEventLoop();
         ensureTimeToTry(atMost);
-        return within(atMost, waiting(Runnable::run), "acquiring ");
+        Runnable afterGrant = beforeWaiting();
+        return granted(within(atMost, waiting(Runnable::run), "acquiring "), afterGrant);
+    }
+
+    private Runnable beforeWaiting() {
+        return context.shared(LockHook.class, client -> new LockHook()).beforeWaiting();
+    }
+
+    private L granted(L lease, Runnable afterGrant) {
+        try {
+            afterGrant.run();
+            return lease;
+        } catch (Throwable e) {
+            lease.close();
+            throw e;
+        }
     }
 
     private void ensureTimeToTry(Duration atMost) {
@@ -57,7 +74,9 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
 
     @Override
     public Optional<L> tryAcquire() throws InterruptedException {
-        return within(context.operationTimeout(), trying(Runnable::run), "trying to acquire ");
+        Runnable afterGrant = beforeWaiting();
+        return within(context.operationTimeout(), trying(Runnable::run), "trying to acquire ")
+                .map(lease -> granted(lease, afterGrant));
     }
 
     @Override

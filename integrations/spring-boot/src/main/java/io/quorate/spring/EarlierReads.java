@@ -27,8 +27,11 @@ final class EarlierReads {
     private final boolean hasMyBatis = LeasedCalls.isPresent("org.mybatis.spring.SqlSessionHolder");
     private final @Nullable DetachedArguments detached = hasHibernate ? new DetachedArguments() : null;
 
-    /** Returns idle connections to their pools. The result refreshes the earlier reads; run it under the lock. */
-    Runnable beforeLock(Method method, @Nullable Object[] arguments) {
+    /**
+     * Returns idle connections to their pools. The result refreshes the earlier reads; run it under the lock. The
+     * method is null for a lock that is taken by hand.
+     */
+    Runnable beforeLock(@Nullable Method method, @Nullable Object[] arguments) {
         List<Runnable> steps = new ArrayList<>();
         if (hasJpa) {
             for (EntityManagerHolder holder : bound(EntityManagerHolder.class)) {
@@ -42,7 +45,7 @@ final class EarlierReads {
                 steps.add(new HibernateSession(holder).beforeLock(method, arguments));
             }
         }
-        if (detached != null) {
+        if (detached != null && method != null) {
             detached.check(method, arguments, bound(EntityManagerHolder.class));
         }
         if (hasMyBatis) {

@@ -27,9 +27,9 @@ final class EntityRefresh {
     private static final int BATCH_SIZE = 256;
 
     private final SessionImplementor session;
-    private final Method method;
+    private final @Nullable Method method;
 
-    EntityRefresh(SessionImplementor session, Method method) {
+    EntityRefresh(SessionImplementor session, @Nullable Method method) {
         this.session = session;
         this.method = method;
     }
@@ -68,8 +68,7 @@ final class EntityRefresh {
         session.markForRollbackOnly();
         return new StaleReadException(
                 method,
-                "an entity " + entity.name() + " " + reason
-                        + "; pass its id, and load and change it inside the method");
+                "an entity " + entity.name() + " " + reason + "; pass its id, and load and change it under the lock");
     }
 
     private List<LoadedEntity> compareWithRows(Connection connection) {

@@ -29,7 +29,7 @@ final class HibernateSession {
     }
 
     /** Returns an idle connection to the pool, where the lock holder may need it. Run the result under the lock. */
-    Runnable beforeLock(Method method, @Nullable Object[] arguments) {
+    Runnable beforeLock(@Nullable Method method, @Nullable Object[] arguments) {
         String formerSchema = isIdle() && connection().isPhysicallyConnected() ? disconnect() : null;
         return () -> {
             bypassSharedCache();

@@ -4,6 +4,7 @@ import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
@@ -119,7 +120,8 @@ final class LockedMethod implements MethodInterceptor {
     }
 
     private Optional<LockLease> acquire(Quorate quorate, String name) throws InterruptedException {
-        try {
+        Subscription bypass = calls.bypassHook();
+        try (bypass) {
             return waitTime.isZero() ? quorate.lock(name).tryAcquire() : waitFor(quorate, quorate.lock(name));
         } catch (InterruptedException e) {
             if (ReflectionUtils.declaresException(method, InterruptedException.class)) {

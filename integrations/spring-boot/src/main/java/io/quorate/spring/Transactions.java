@@ -39,8 +39,10 @@ final class Transactions {
     }
 
     /** Prepares the thread to wait for a lock. Returns the action that refreshes its earlier reads under the lock. */
-    Runnable beforeLock(Method method, @Nullable Object[] arguments) {
-        if (TransactionSynchronizationManager.isActualTransactionActive() && !suspendsTransaction(method)) {
+    Runnable beforeLock(@Nullable Method method, @Nullable Object[] arguments) {
+        if (method != null
+                && TransactionSynchronizationManager.isActualTransactionActive()
+                && !suspendsTransaction(method)) {
             reads.requireNoSnapshot(method);
         }
         return reads.beforeLock(method, arguments);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedLock;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import jakarta.persistence.AttributeConverter;
@@ -27,6 +28,7 @@ import jakarta.persistence.OneToMany;
 import jakarta.persistence.PostLoad;
 import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Select;
@@ -219,8 +222,8 @@ final class EarlierReadsTest {
 
     @BeforeEach
     void beginRequest() {
-        SERVER.query(
-                "delete from item; delete from cart_tags; delete from cart_options; delete from cart; delete from price");
+        SERVER.query("delete from item; delete from cart_tags; delete from cart_options;"
+                + " delete from cart; delete from price");
         factory.getCache().evictAll();
         transaction.executeWithoutResult(status -> {
             Cart cart = new Cart();
@@ -284,6 +287,28 @@ final class EarlierReadsTest {
         work.review(cart);
 
         assertThat(log).containsOnlyOnce("review got a detached or new Cart");
+    }
+
+    @Test
+    void lockTakenByHandReadsCurrentData() throws Exception {
+        DistributedLock lock = APPLICATION.getBean(Quorate.class).lock("by hand");
+        List<Callable<LockLease>> ways = List.of(
+                lock::acquire,
+                () -> lock.acquire(Duration.ofMinutes(1)),
+                () -> lock.tryAcquire().orElseThrow());
+        Cart cart = cart();
+        for (Callable<LockLease> way : ways) {
+            addTenElsewhere();
+            LockLease lease = way.call();
+            transaction.executeWithoutResult(status -> cart().total++);
+            lease.closeAsync().join();
+        }
+        assertTotal(33);
+
+        cart.total++;
+        addTenElsewhere();
+        assertThatThrownBy(() -> lock.run(lease -> {})).isInstanceOf(ConcurrencyFailureException.class);
+        lock.acquire(Duration.ofMinutes(1)).close();
     }
 
     @Test

@@ -54,8 +54,8 @@ final class TenantsTest {
     private static ConfigurableApplicationContext start() {
         SERVER.administer("create database ana owner app");
         SERVER.administer("create role ben login; grant ben to app");
-        SERVER.query(
-                "create schema ben; create table ben.notes (author text default current_user); grant usage on schema ben to ben; grant insert on ben.notes to ben");
+        SERVER.query("create schema ben; create table ben.notes (author text default current_user);"
+                + " grant usage on schema ben to ben; grant insert on ben.notes to ben");
         ROUTING.setDefaultTargetDataSource(SERVER.dataSource());
         ROUTING.setTargetDataSources(Map.of(
                 "ana",

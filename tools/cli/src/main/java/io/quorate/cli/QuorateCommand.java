@@ -110,8 +110,8 @@ public final class QuorateCommand implements Runnable {
             scope = ScopeType.INHERIT,
             paramLabel = "URI",
             defaultValue = "${env:QUORATE_CLI_URI}",
-            description =
-                    "The backend, such as postgresql://app@host/shop or zookeeper://host1:2181,host2:2181/shop. The default is the environment variable QUORATE_CLI_URI.")
+            description = "The backend, such as postgresql://app@host/shop or zookeeper://host1:2181,host2:2181/shop."
+                    + " The default is the environment variable QUORATE_CLI_URI.")
     private @Nullable String uri;
 
     @Option(
@@ -119,8 +119,8 @@ public final class QuorateCommand implements Runnable {
             scope = ScopeType.INHERIT,
             paramLabel = "KEY",
             defaultValue = "${env:QUORATE_CLI_NAMESPACE:-/}",
-            description =
-                    "The namespace of the application, if it has one. The default is the environment variable QUORATE_CLI_NAMESPACE.")
+            description = "The namespace of the application, if it has one."
+                    + " The default is the environment variable QUORATE_CLI_NAMESPACE.")
     private String namespace = "/";
 
     @Option(
@@ -289,8 +289,8 @@ public final class QuorateCommand implements Runnable {
 
     private String uri() {
         if (uri == null || uri.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "name the backend with --uri or in QUORATE_CLI_URI, for example postgresql://app@localhost/shop or zookeeper://localhost:2181/shop");
+            throw new IllegalArgumentException("name the backend with --uri or in QUORATE_CLI_URI,"
+                    + " for example postgresql://app@localhost/shop or zookeeper://localhost:2181/shop");
         }
         if (createsSchema || !uri.matches("(?i)postgres(ql)?:.*") || uri.matches(".*[?&]createSchema=.*")) {
             return uri;
