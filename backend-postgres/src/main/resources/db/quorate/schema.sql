@@ -34,6 +34,7 @@ declare
     v_schema constant name := trim('"' from 'quorate');
     v_former_role constant text := current_setting('role');
     v_former_lock_timeout constant text := current_setting('lock_timeout');
+    v_former_path constant text := current_setting('search_path');
     v_former_routines oid[];
     v_installed int := 0;
 begin
@@ -43,11 +44,14 @@ perform pg_advisory_xact_lock(hashtext('schema ' || v_schema));
 v_former_routines := array(
     select p.oid from pg_proc p join pg_namespace n on n.oid = p.pronamespace where n.nspname = v_schema);
 if exists (select from pg_proc where oid = any (v_former_routines) and proname = 'versions') then
-    v_installed := (select max(version) from unnest(quorate.versions()) version);
+    v_installed := (select max(version) from pg_catalog.unnest(quorate.versions()) version);
 end if;
 if v_installed >= v_version then
     return;
 end if;
+
+-- Another role may have put a function with a usual name into a schema of the caller's path.
+perform set_config('search_path', 'pg_catalog, pg_temp', true);
 
 \ir install/publications.sql
 \ir install/owner.sql
@@ -100,6 +104,7 @@ end;
 end loop;
 
 -- A migration tool continues in the same transaction.
-perform set_config('role', v_former_role, true), set_config('lock_timeout', v_former_lock_timeout, true);
+perform set_config('role', v_former_role, true), set_config('lock_timeout', v_former_lock_timeout, true),
+    set_config('search_path', v_former_path, true);
 
 end $script$;

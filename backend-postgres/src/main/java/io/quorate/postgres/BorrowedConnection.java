@@ -33,9 +33,9 @@ final class BorrowedConnection implements AutoCloseable {
     private static final Logger log = BackendText.logger(BorrowedConnection.class);
 
     private static final String INSPECT = """
-            select pg_backend_pid(), string_agg(format('set %s = 0', name), ';'),
-                string_agg(format('set %s = %L', name, current_setting(name, true)), ';')
-            from unnest(array['statement_timeout', 'idle_session_timeout', 'transaction_timeout']) name
+            select pg_backend_pid(), string_agg(pg_catalog.format('set %s = 0', name), ';'),
+                string_agg(pg_catalog.format('set %s = %L', name, current_setting(name, true)), ';')
+            from pg_catalog.unnest(array['statement_timeout', 'idle_session_timeout', 'transaction_timeout']) name
             where current_setting(name, true) <> '0'""";
 
     /** The server's process, and the statements that lift and restore its timeouts, if it has any. */

@@ -31,7 +31,8 @@ final class OperatorQueries {
 
     private static final String KIND = "postgresql";
     private static final String STATUS =
-            "select *, case when obstacles <> '{}' then quorate.blockers() end as blockers from quorate.status()";
+            "select *, case when pg_catalog.cardinality(obstacles) > 0 then quorate.blockers() end as blockers"
+                    + " from quorate.status()";
     private static final String BLOCKERS = "select coalesce(quorate.blockers(), 'a table was locked')";
     private static final int MAX_WAITING = 100;
 

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * server time, so it has only one, with an array of pairs:
  *
  * <pre>
- * REVISION LONGEST_TIMEOUT IS_QUARANTINED STAMP IS_SERVED    the results, separated by semicolons
- * POSITION CREATED MODIFIED OWNER CREATED_AT KEY             the value
+ * REVISION LONGEST_TIMEOUT IS_QUARANTINED STAMP IS_SERVED ORIGIN    the results, separated by semicolons
+ * POSITION CREATED MODIFIED OWNER CREATED_AT KEY                    the value
  * ...
  * </pre>
  *
@@ -38,8 +38,9 @@ import org.jspecify.annotations.Nullable;
  * @param stamp the stamp of the renewal
  * @param longestTimeout the longest timeout of any session
  * @param isQuarantined whether the writes wait because of a failover
+ * @param origin identifies the database. A session can outlive its change, as in a {@code pg_upgrade}
  */
-record ReplyRow(Exchange.Reply reply, long stamp, Duration longestTimeout, boolean isQuarantined) {
+record ReplyRow(Exchange.Reply reply, long stamp, Duration longestTimeout, boolean isQuarantined, String origin) {
 
     /** Reads the row; empty if the session has expired. */
     static Optional<ReplyRow> read(ResultSet row, Exchange exchange, boolean onlyRenews) throws SQLException {
@@ -68,7 +69,11 @@ record ReplyRow(Exchange.Reply reply, long stamp, Duration longestTimeout, boole
                 ? new Exchange.Reply(revision, results(lines[0][1], exchange), reads, changes)
                 : Exchange.Reply.postponed(revision, changes);
         return Optional.of(new ReplyRow(
-                reply, Long.parseLong(state[3]), Duration.ofMillis(Long.parseLong(state[1])), state[2].equals("t")));
+                reply,
+                Long.parseLong(state[3]),
+                Duration.ofMillis(Long.parseLong(state[1])),
+                state[2].equals("t"),
+                state[5]));
     }
 
     private static Optional<Entry> entry(String[] words, byte @Nullable [] value) {

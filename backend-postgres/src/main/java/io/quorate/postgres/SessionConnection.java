@@ -45,7 +45,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
     private final Notifications notifications;
     private final Runnable onNews;
     private final SessionId id;
-    private final String origin;
+
     private final String exchangeSql;
     private final Duration usualTimeout;
     private final int lockTimeoutMillis;
@@ -63,6 +63,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
     /** The SQLSTATE of the error that keeps the present exchange from being served, or empty. */
     private String failedWith = "";
 
+    private volatile String origin;
     private volatile long seenRevision;
     private volatile boolean isWatching;
     private volatile @Nullable BorrowedConnection connection;
@@ -182,6 +183,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         }
         replyNanos = database.ticker().nanos();
         stamp = row.stamp();
+        origin = row.origin();
         timeout = usualTimeout;
         isQuarantined = row.isQuarantined();
         seenRevision = row.reply().revision();

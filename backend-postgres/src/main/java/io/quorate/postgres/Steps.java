@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   guard, delete        key             expected revision
  *   create, create owned key      value
  *   update               key      value  expected revision
- * enqueue, full          prefix   value  how many queues follow
+ * enqueue, full          label    value  how many queues follow
  *   queue                key             1 to list the tickets ahead
  * dequeue                ticket
  * read, read keys        key             depth
@@ -83,7 +82,7 @@ final class Steps {
         } else if (write instanceof Exchange.Write.Enqueue enqueue) {
             steps.add(new Step(
                     isDiskFull ? "full" : "enqueue",
-                    enqueue.label() + "-" + UUID.randomUUID().toString().replace("-", "") + "-",
+                    enqueue.label(),
                     enqueue.value(),
                     enqueue.queues().size()));
             enqueue.queues().forEach(queue -> add("queue", queue, null, enqueue.listsAhead() ? 1 : 0));

@@ -20,7 +20,7 @@ if v_installed = 0 then
                 alter table quorate.%1$I enable always trigger filter_delete, enable always trigger save_rows,
                     enable always trigger return_rows',
                 -- Quorate's own routines run with this path.
-                v_table, $$current_setting('search_path') <> 'pg_catalog, pg_temp'$$);
+                v_table, $$current_setting('search_path') <> 'pg_catalog, pg_own_routine, pg_temp'$$);
         end loop;
     end;
 end if;

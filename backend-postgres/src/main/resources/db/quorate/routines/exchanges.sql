@@ -105,14 +105,21 @@ create or replace function quorate.commit_durably(p_wait_ms int) returns text la
         || set_config('lock_timeout', p_wait_ms::text, true)
 $$;
 
--- Returns false while a statement such as VACUUM FULL has locked a table, or waits for it.
-create or replace function quorate.can_read() returns boolean language plpgsql as $$
+-- Returns false while a statement such as VACUUM FULL or REINDEX has locked a table or an index, or waits for it.
+create or replace function quorate.can_read() returns boolean language plpgsql set lock_timeout = '10ms' as $$
 begin
-    lock quorate.entries, quorate.watches, quorate.changes in access share mode nowait;
+    -- Planning a query locks all indexes of its tables.
+    execute 'select from quorate.entries, quorate.watches, quorate.changes limit 0';
     return true;
 exception
     when lock_not_available then return false;
 end $$;
+
+create or replace function quorate.first_line(p_revision bigint, p_head quorate.head, p_state text, p_results bytea)
+returns bytea[] language sql stable as $$
+    select array[[textsend(
+        concat_ws(' ', p_revision, p_head.longest_timeout_ms, p_head.quarantined, p_state, p_head.origin)), p_results]]
+$$;
 
 -- Returns the reply to an exchange, or null if the session has expired. The Java class ReplyRow describes its lines.
 -- The exchange is served if the session has applied the given number, which is 0 for an exchange without changes.
@@ -130,17 +137,16 @@ declare
 begin
     -- An upgrade relies on this order of locks.
     lock quorate.head in access share mode;
-    select number >= p_number, concat(' ', stamp, ' ', number >= p_number), textsend(array_to_string(results, ';'))
+    select number >= p_number, concat(stamp, ' ', number >= p_number), textsend(array_to_string(results, ';'))
     into v_is_served, v_state, v_results from quorate.sessions
     where id = p_session and not ended and stamp >= p_stamp order by bucket desc limit 1 for update;
     if not found then
         return null;
     elsif p_only_renews and not quorate.can_read() then
-        return (select array[[textsend(concat(p_seen, ' ', longest_timeout_ms, ' ', quarantined, v_state)), v_results]]
-            from quorate.current_head);
+        return (
+            select quorate.first_line(p_seen, head, v_state, v_results) from quorate.head order by bucket desc limit 1);
     elsif (p_actions[cardinality(p_actions)] like 'read%') is not true then
-        select array[[textsend(concat(revision, ' ', longest_timeout_ms, ' ', quarantined, v_state)), v_results]]
-        into v_reply from quorate.head
+        select quorate.first_line(revision, head, v_state, v_results) into v_reply from quorate.head
         where not exists (select from quorate.changes where session in (0, p_session) and revision > p_seen)
         order by bucket desc limit 1;
         if found then
@@ -150,7 +156,7 @@ begin
 
     -- One statement, and so one snapshot.
     return (
-        select array[[textsend(concat(revision, ' ', longest_timeout_ms, ' ', quarantined, v_state)), v_results]] || (
+        select quorate.first_line(revision, head, v_state, v_results) || (
             select array_agg(array[textsend(concat(position, ' ', created, ' ', modified, ' ', owner, ' ',
                 (extract(epoch from created_at) * 1000)::bigint, ' ', key)), value])
             from (
@@ -163,10 +169,11 @@ begin
                 select 0, changed.key, e.value, e.created, e.modified, e.owner, e.created_at
                 from quorate.changes_for(p_session, p_seen) changed
                 left join lateral (select * from quorate.entries where key = changed.key offset 0) e on true) entry)
-        from quorate.current_head);
+        from quorate.head order by bucket desc limit 1);
 end $$;
 
--- A procedure that commits cannot run with its owner's rights, so the procedures only call functions.
+-- A procedure that commits cannot run with its owner's rights, so the procedures only call functions. It cannot
+-- have its own search path either, so it names the schema of each function, and uses no operator on arrays.
 
 -- Overrides the default isolation of the connection.
 create or replace procedure quorate.read_committed() language plpgsql as $$
@@ -195,9 +202,10 @@ begin
         commit and chain;
     end if;
     -- The session gets its own changes with the reply.
-    v_watchers := array_remove(v_watchers || quorate.exchange_writes(p_session, p_stamp, p_seen, p_number, p_lossless,
-        p_wait_ms, p_obstacle, p_writes, p_above, p_actions, p_keys, p_values, p_numbers), p_session);
-    if v_watchers <> '{}' then
+    v_watchers := pg_catalog.array_remove(pg_catalog.array_cat(v_watchers, quorate.exchange_writes(
+        p_session, p_stamp, p_seen, p_number, p_lossless, p_wait_ms, p_obstacle, p_writes, p_above,
+        p_actions, p_keys, p_values, p_numbers)), p_session);
+    if pg_catalog.cardinality(v_watchers) > 0 then
         commit and chain;
         perform quorate.notify(v_watchers, p_wait_ms);
         commit and chain;

@@ -23,26 +23,42 @@ where (datname = current_database() or datname is null) and pid not in (select p
 order by age desc nulls last, rank limit 1;
 
 -- Names the transactions whose locks can keep a session waiting. It reads none of the tables, which may be locked.
-create or replace function quorate.blockers() returns text language sql security definer as $$
-    with locks as materialized (select * from pg_locks),
-    blockers as (
-        select distinct coalesce('process ' || l.pid, 'the prepared transaction ' || (
-                select min(quote_literal(gid)) from pg_prepared_xacts join locks own on own.transactionid = transaction
-                where own.virtualtransaction = l.virtualtransaction))
-            || case when granted then ' holds a lock on '
-                else ' waits behind process ' || array_to_string(pg_blocking_pids(l.pid), ' and ') || ' to lock ' end
-            || coalesce('the table ' || relname, 'notifications') as description
-        from locks l
-        left join pg_class c on c.oid = l.relation and c.relnamespace = 'quorate'::regnamespace and c.relkind = 'r'
-            and l.database = (select oid from pg_database where datname = current_database())
-        left join pg_stat_activity a on a.pid = l.pid
-        where (relname <> 'fences' or locktype = 'object' and classid = 'pg_database'::regclass and objid = 0)
-            and mode not in ('AccessShareLock', 'ShareUpdateExclusiveLock')
-            and (granted or relname is not null and mode not like 'Row%')
-            and (query like 'call %.exchange(%' and wait_event is distinct from 'SyncRep') is not true
-        limit 5)
-    select string_agg(description, ', ') from blockers
-$$;
+create or replace function quorate.blockers() returns text language plpgsql security definer as $$
+declare
+    v_earlier pg_catalog.text[] := array(select virtualtransaction from pg_locks);
+begin
+    -- The transactions of healthy clients end meanwhile.
+    perform pg_sleep(0.1);
+    return (
+        with locks as materialized (
+            select l.*, c.relname, case c.relkind when 'r' then 'the table ' else 'the index ' end || c.relname as name
+            from pg_locks l left join pg_class c
+                on c.oid = l.relation and c.relnamespace = 'quorate'::regnamespace and c.relkind in ('r', 'i')
+                and l.database = (select oid from pg_database where datname = current_database())
+            where virtualtransaction = any (v_earlier)),
+        victims as (
+            select virtualtransaction from locks where relname = 'head'
+            intersect
+            select virtualtransaction from locks
+            where not granted
+                and (locktype <> 'relation' or mode in ('AccessShareLock', 'RowShareLock', 'RowExclusiveLock'))),
+        blockers as (
+            select coalesce('process ' || l.pid, 'the prepared transaction ' || (
+                    select min(quote_literal(gid)) from pg_prepared_xacts
+                    join locks own on own.transactionid = transaction
+                    where own.virtualtransaction = l.virtualtransaction))
+                || case when granted then ' holds a lock on '
+                    else ' waits behind process ' || array_to_string(pg_blocking_pids(l.pid), ' and ')
+                        || ' to lock ' end
+                || coalesce(name, 'notifications') as description
+            from locks l
+            where (name like 'the table %' and relname <> 'fences' or name is not null and mode not like 'Row%'
+                    or granted and locktype = 'object' and classid = 'pg_database'::regclass and objid = 0)
+                and mode not in ('AccessShareLock', 'ShareUpdateExclusiveLock')
+                and virtualtransaction not in (table victims)
+            group by description order by bool_and(granted), description limit 5)
+        select string_agg(description, ', ') from blockers);
+end $$;
 
 create or replace function quorate.status(out standby boolean, out standbys int, out epoch int, out quarantined boolean,
     out longest_timeout_ms int, out sessions int, out connections int, out oldest_snapshot_age int,
@@ -55,6 +71,9 @@ language sql stable security definer set lock_timeout = '1s' as $$
         oldest.age, oldest.holder,
         array(select 'the session of ' || owner || ' has to wait: ' || obstacle from quorate.current_sessions
             where obstacle is not null and quorate.is_over(blocked_at, 1000) order by blocked_at limit 3)
+        || array(select 'the server''s queue of notifications is ' || round(100 * used) || ' % full, which can delay '
+            'hand-overs; end the open transaction of the process that listens'
+            from pg_notification_queue_usage() used where used > 0.5)
     from quorate.oldest_snapshot oldest left join quorate.current_head on true
 $$;
 

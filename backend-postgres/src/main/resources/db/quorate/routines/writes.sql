@@ -117,9 +117,10 @@ begin
 end $$;
 
 -- Takes a ticket in each queue. The result has one list of names for each queue, which ends with the new ticket.
-create or replace function quorate.apply_enqueue(p_prefix text, p_value bytea, p_queues text[], p_lists_ahead boolean,
+create or replace function quorate.apply_enqueue(p_label text, p_value bytea, p_queues text[], p_lists_ahead boolean,
     p_session bigint, p_revision bigint) returns text[] language plpgsql as $$
 declare
+    v_prefix pg_catalog.text := p_label || '-' || replace(gen_random_uuid()::text, '-', '') || '-';
     v_queue pg_catalog.text;
     v_since bigint;
     v_last bigint;
@@ -130,7 +131,7 @@ declare
     v_result pg_catalog.text;
 begin
     foreach v_queue in array p_queues loop
-        select children_since, null, p_prefix || '0000000000', (select sequence from quorate.entries
+        select children_since, null, v_prefix || '0000000000', (select sequence from quorate.entries
             where parent = v_queue and created >= queue.children_since and sequence is not null
             order by created desc limit 1)
         into v_since, v_ahead, v_name, v_last from quorate.entries queue where key = v_queue and owner is null;
@@ -145,10 +146,10 @@ begin
         end if;
         if v_since is null then
             v_keys := v_keys || quorate.create_parents(v_queue, true, p_revision, 0);
-            v_name := p_prefix || '0000000000';
+            v_name := v_prefix || '0000000000';
         elsif v_last is not null then
             -- In the name, the sequence has 32 bits, and wraps around.
-            v_name := p_prefix || to_char((v_last + 1)::bit(32)::int,
+            v_name := v_prefix || to_char((v_last + 1)::bit(32)::int,
                 case when (v_last + 1)::bit(32)::int < 0 then 'FM9000000000' else 'FM0000000000' end);
             select string_agg(substr(key, length(parent) + 2) || ',', '' order by created) into v_ahead
             from quorate.entries

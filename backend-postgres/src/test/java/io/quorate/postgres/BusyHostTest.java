@@ -38,6 +38,7 @@ final class BusyHostTest extends ServerTest {
     @CsvSource({
         "select from quorate.head for update, head",
         "select from quorate.entries for share, entries",
+        "reindex table quorate.changes, changes",
         "'lock quorate.entries, quorate.watches, quorate.changes', entries"
     })
     void foreignLockOnlyDelaysAHandOver(String statement, String table) throws SQLException {
@@ -139,6 +140,20 @@ final class BusyHostTest extends ServerTest {
         released.close();
 
         awaitAlert("the session of holder has to wait: a transaction has locked /locks/a");
+    }
+
+    @Test
+    void waitingClientOfAnotherRoleIsNotBlamed() throws Exception {
+        server.administer("create role other login; grant usage on schema quorate to other;"
+                + " grant execute on all routines in schema quorate to other");
+        Quorate other = client("other", PostgresServer.dataSource(server.port(), PostgresServer.DATABASE, "other"));
+        execute(transaction(), "select from quorate.head for update");
+        other.lock("b").acquireAsync();
+
+        // Its renewals may be named on a slow machine, so only an answer during one of its waits counts.
+        eventually(() -> server.queryAsAdministrator("""
+                select quorate.blockers() from pg_stat_activity
+                where usename = 'other' and wait_event_type = 'Lock' and now() - xact_start < '200 ms'""").matches("process \\d+ holds a lock on the table head"));
     }
 
     @Test

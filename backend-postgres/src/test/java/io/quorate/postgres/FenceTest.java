@@ -270,6 +270,18 @@ final class FenceTest extends ServerTest {
         assertThatThrownBy(frozen::commit).isInstanceOf(SQLException.class);
     }
 
+    /** The copy has another identity, as the database has after a {@code pg_upgrade}. */
+    @Test
+    @Gate
+    void fenceFollowsItsSessionIntoACopyOfTheDatabase() throws Exception {
+        server.administer("postgres", "alter database shop allow_connections false");
+        server.administer("postgres", "select pg_terminate_backend(pid) from pg_stat_activity where datname = 'shop'");
+        server.administer("postgres", "alter database shop rename to former");
+        server.administer("postgres", "create database shop template former owner app");
+
+        assertIsFenced(holder.lock("a").acquire(LIMIT));
+    }
+
     @Test
     void unfitConnectionIsRefused() throws Exception {
         LockLease lease = holder.lock("a").acquire();

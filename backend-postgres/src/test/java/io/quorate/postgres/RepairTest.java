@@ -39,6 +39,7 @@ final class RepairTest extends ServerTest {
             strings = {
                 TRUNCATE,
                 "truncate @ restart identity cascade",
+                "set search_path = pg_catalog, pg_temp; truncate @",
                 "set session_replication_role = replica; delete from @"
             })
     void emptyingAllTablesRemovesValuesAndKeepsLeases(String statement) throws Exception {

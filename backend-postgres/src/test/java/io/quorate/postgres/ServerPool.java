@@ -22,7 +22,8 @@ final class ServerPool {
         server.restart();
         server.query("""
                 select pg_terminate_backend(pid) from pg_stat_activity where usename = user and pid <> pg_backend_pid();
-                set search_path = pg_catalog, pg_temp; -- Otherwise the triggers keep the rows of sessions.
+                -- Otherwise the triggers keep the rows of sessions.
+                set search_path = pg_catalog, pg_own_routine, pg_temp;
                 do $$ begin
                     if to_regnamespace('quorate') is not null then
                         truncate quorate.sessions, quorate.entries, quorate.watches, quorate.changes;
