@@ -34,7 +34,6 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.utils.DefaultZookeeperFactory;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
-import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.ZKClientConfig;
@@ -337,8 +336,11 @@ public class ZooKeeperFixture extends RealTimeFixture {
                 String path = (backendNamespace.isRoot() ? "" : backendNamespace)
                         + namespace().toString()
                         + key;
-                while (raw.exists(path, false) != null) {
-                    deleteRecursive(raw, path);
+                // One pass, because a further one would evict the holders that replace the deleted ones.
+                List<String> nodes = new ArrayList<>();
+                addSubtree(raw, path, nodes);
+                for (String node : nodes) {
+                    delete(raw, node);
                 }
             } finally {
                 raw.close(10_000);
@@ -348,11 +350,24 @@ public class ZooKeeperFixture extends RealTimeFixture {
         }
     }
 
-    private static void deleteRecursive(ZooKeeper raw, String path) throws KeeperException, InterruptedException {
+    /** Adds the children before their parent. */
+    private static void addSubtree(ZooKeeper raw, String path, List<String> nodes)
+            throws KeeperException, InterruptedException {
         try {
-            ZKUtil.deleteRecursive(raw, path);
+            for (String child : raw.getChildren(path, false)) {
+                addSubtree(raw, path + "/" + child, nodes);
+            }
+            nodes.add(path);
+        } catch (KeeperException.NoNodeException e) {
+            // Its owner or the server has just deleted it.
+        }
+    }
+
+    private static void delete(ZooKeeper raw, String path) throws KeeperException, InterruptedException {
+        try {
+            raw.delete(path, -1);
         } catch (KeeperException.NoNodeException | KeeperException.NotEmptyException e) {
-            // The server has deleted an empty container first, or a client has added a child. The caller looks again.
+            // The server has deleted an empty container first, or a client has added a child.
         }
     }
 

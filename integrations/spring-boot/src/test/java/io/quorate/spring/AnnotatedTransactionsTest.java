@@ -151,8 +151,9 @@ final class AnnotatedTransactionsTest {
     private static void writeAndLose(DataSource dataSource, Lease lease) {
         JdbcTemplate jdbc = new JdbcTemplate(dataSource);
         jdbc.update("update accounts set balance = 7");
-        assertThat(jdbc.update(
-                        "delete from quorate.entries where key = ?",
+        assertThat(jdbc.queryForObject(
+                        "select quorate.delete_key(?)",
+                        Integer.class,
                         lease.guard().key().toString()))
                 .isOne();
     }

@@ -129,7 +129,6 @@ final class QuorateAutoConfigurationTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            quorate.start=wait             | quorate.uri is missing            | quorate.enabled=false
             quorate.uri=etcd://localhost   | no backend for the scheme 'etcd'  | Correct quorate.uri
             quorate.uri=localhost:2181     | begins with a scheme              | Correct quorate.uri
             quorate.member.config=none.txt | none.txt                          | quorate.member.config
@@ -137,13 +136,22 @@ final class QuorateAutoConfigurationTest {
             quorate.member.directory=data  | quorate.member.addresses is miss  | Correct that setting
             """)
     void failedStartSaysWhatToDo(String property, String problem, String advice) {
+        application.withPropertyValues(property).run(context -> {
+            FailureAnalysis analysis = analysis(context.getStartupFailure());
+            assertThat(analysis.getDescription()).contains(problem);
+            assertThat(analysis.getAction()).contains(advice);
+        });
+    }
+
+    /** With the engine, a test would run in memory. */
+    @Test
+    void missingBackendSaysWhatToDo() {
         application
-                .withClassLoader(new FilteredClassLoader("io.quorate.postgres"))
-                .withPropertyValues(property)
+                .withClassLoader(new FilteredClassLoader("io.quorate.embedded"))
                 .run(context -> {
                     FailureAnalysis analysis = analysis(context.getStartupFailure());
-                    assertThat(analysis.getDescription()).contains(problem);
-                    assertThat(analysis.getAction()).contains(advice);
+                    assertThat(analysis.getDescription()).contains("quorate.uri is missing");
+                    assertThat(analysis.getAction()).contains("quorate.enabled=false");
                 });
     }
 

@@ -94,8 +94,9 @@ final class TenantsTest {
 
     /** Removes the ticket in the transaction itself, so that only the server can refuse the commit. */
     private static void lose(JdbcTemplate jdbc) {
-        jdbc.update(
-                "delete from quorate.entries where key = ?",
+        jdbc.queryForObject(
+                "select quorate.delete_key(?)",
+                Integer.class,
                 lease().guard().key().toString());
     }
 

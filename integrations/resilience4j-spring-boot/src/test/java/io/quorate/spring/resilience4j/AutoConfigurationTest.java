@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -80,14 +81,23 @@ final class AutoConfigurationTest {
 
     @ParameterizedTest
     @CsvSource({
-        "quorate.uri=, quorate.uri is missing",
         "quorate.resilience4j.minimum-voting-instances=-1, minimumVotingInstances",
         "quorate.resilience4j.voters=1, left unbound"
     })
-    void missingBackendOrWrongPropertyFailsAtStartup(String property, String message) {
+    void wrongPropertyFailsAtStartup(String property, String message) {
         application
                 .withPropertyValues(property)
                 .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining(message));
+    }
+
+    /** With the engine, a test would run in memory. */
+    @Test
+    void missingBackendFailsAtStartup() {
+        application
+                .withClassLoader(new FilteredClassLoader("io.quorate.embedded"))
+                .withPropertyValues("quorate.uri=")
+                .run(context ->
+                        assertThat(context).getFailure().rootCause().hasMessageContaining("quorate.uri is missing"));
     }
 
     @Test
