@@ -241,8 +241,8 @@ final class KubernetesTest {
     }
 
     private static List<String> metersOfTheRules() throws IOException {
-        return Pattern.compile("quorate_\\w+")
-                .matcher(Files.readString(Manifest.FILE.resolveSibling("alerts.yaml")))
+        return Pattern.compile("quorate_member_\\w+")
+                .matcher(Files.readString(Manifest.FILE.resolveSibling("../../tools/monitoring/alerts.yaml")))
                 .results()
                 .map(MatchResult::group)
                 .map(name -> "# TYPE " + name + " ")
