@@ -9,6 +9,7 @@ import io.quorate.backup.DamagedBackupException;
 import io.quorate.backup.RestoreResult;
 import io.quorate.backup.TransferRefusedException;
 import io.quorate.backup.internal.Backups;
+import io.quorate.backup.internal.PlaceSurvey;
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.BreakerSnapshot;
@@ -39,6 +40,7 @@ import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.OpenSession;
+import io.quorate.spi.Place;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
@@ -151,6 +153,19 @@ public final class Admin {
     /** Describes the members or servers of the backend. An unavailable backend is an answer, not a failure. */
     public CompletableFuture<BackendView> describe() {
         return requests.describe();
+    }
+
+    /** Returns the address of the backend and the namespace, for people. It needs no connection and has no secret. */
+    public String placeName() {
+        return Place.nameOf(requests.backend(), requests.sessionOptions().namespace());
+    }
+
+    /**
+     * Finds out whether applications use the client's namespace, and which other ones they use. It lists the children
+     * of at most 256 keys, and may open a second session for a moment.
+     */
+    public CompletableFuture<Place> place() {
+        return requests.survey(PlaceSurvey::of);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Backends;
 import io.quorate.spi.OpenSession;
+import io.quorate.spi.Place;
 import io.quorate.spi.SessionEvent;
 import io.quorate.spi.SessionState;
 import java.util.Set;
@@ -22,6 +23,7 @@ final class ApiTest extends ApiContract {
                 Backends.class,
                 BackendView.class,
                 OpenSession.class,
+                Place.class,
                 SessionEvent.class,
                 SessionState.class,
                 RecipeHost.class,

@@ -1,8 +1,10 @@
 package io.quorate.remote;
 
+import io.quorate.SessionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
@@ -32,6 +34,18 @@ final class Layout {
         return String.format(Locale.ROOT, "%s/sessions/%016x-%d", root, session, slot);
     }
 
+    /** Returns the parent of all slots. */
+    String slots() {
+        return root + "/sessions";
+    }
+
+    /** Returns the session whose slot 0 has the given name. */
+    static Optional<SessionId> sessionOf(String name) {
+        return name.matches("[0-9a-f]{16}-0")
+                ? Optional.of(new SessionId(Long.parseUnsignedLong(name, 0, 16, 16)))
+                : Optional.empty();
+    }
+
     String stripe(int stripe) {
         return String.format(Locale.ROOT, "%s/incarnations/%02x", root, stripe);
     }
@@ -40,7 +54,7 @@ final class Layout {
     List<String> persistent() {
         List<String> paths = new ArrayList<>(PathMapping.ancestors(root));
         paths.add(root);
-        paths.add(root + "/sessions");
+        paths.add(slots());
         paths.add(root + "/incarnations");
         for (int stripe = 0; stripe < IncarnationStripes.COUNT; stripe++) {
             paths.add(stripe(stripe));

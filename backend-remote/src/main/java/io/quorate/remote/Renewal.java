@@ -65,6 +65,7 @@ final class Renewal {
 
     private @Nullable Subscription timer;
     private int inFlight;
+    private boolean defersNodes;
     private long lastProofSent;
     private long revision;
     private @Nullable Barrier newest;
@@ -146,6 +147,11 @@ final class Renewal {
             lastProofSent = sentAt;
         }
         arm();
+    }
+
+    /** Lets the session work without slot 0 until a write {@linkplain #restoreNodes creates the nodes}. */
+    void deferNodes() {
+        defersNodes = true;
     }
 
     /** Begins to renew the session. */
@@ -250,7 +256,9 @@ final class Renewal {
                 // the session.
                 barrier.acknowledged = true;
                 proven(sentAt);
-                restore();
+                if (!defersNodes) {
+                    restore();
+                }
             } else if (code == Code.QUOTAEXCEEDED) {
                 // Above a hard quota, ZooKeeper even refuses to shrink a node. This refusal has passed a quorum, too.
                 barrier.acknowledged = true;
@@ -281,6 +289,7 @@ final class Renewal {
      * so their known versions are dropped before slot 0 exists again.
      */
     void restoreNodes(PendingOperation owner, Runnable then) {
+        defersNodes = false;
         stripes.forgetAll();
         layout.create(requests, owner);
         Op slot = Op.create(path, NO_DATA, acl, CreateMode.EPHEMERAL);

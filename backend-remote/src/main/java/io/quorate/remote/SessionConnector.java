@@ -227,7 +227,12 @@ final class SessionConnector implements Watcher {
 
         private void slotCreated(Code code, List<OpResult> results) {
             Code outcome = Replies.outcome(code, results);
-            if (!missing.isEmpty() && (outcome == Code.OK || outcome == Code.NONODE || outcome == Code.NODEEXISTS)) {
+            if (outcome == Code.NONODE && config.deferSetup()) {
+                made.renewal().deferNodes();
+                made.renewal().proven(sentAt);
+                ready();
+            } else if (!missing.isEmpty()
+                    && (outcome == Code.OK || outcome == Code.NONODE || outcome == Code.NODEEXISTS)) {
                 made.requests().multi(this, missing, this::created);
             } else if (outcome == Code.OK) {
                 made.renewal().proven(sentAt);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Write an IPv6 address in brackets. The namespace is optional. It follows the last server and applies to all of
  * them. Write delimiters in it, such as a comma, as percent escapes. The parameters are {@code connectionTimeout},
  * {@code minSessionTimeout} and {@code maxSessionTimeout}, with durations such as {@code 500ms}, {@code 5s}, {@code 2m}
- * or {@code PT5S}. A URI with credentials is refused, because URIs end up in logs: use
+ * or {@code PT5S}, and {@code deferSetup}. A URI with credentials is refused, because URIs end up in logs: use
  * {@link ZooKeeperOptions.Builder#authentication}.
  */
 @ForAuthors
@@ -37,10 +37,15 @@ public final class ZooKeeperBackendProvider implements BackendProvider {
 
     private static final String FORM = "zookeeper://host1:2181,host2:2181/namespace?connectionTimeout=5s";
 
-    private static final Map<String, BiConsumer<ZooKeeperOptions.Builder, Duration>> PARAMETERS = ImmutableSortedMap.of(
-            "connectionTimeout", ZooKeeperOptions.Builder::connectionTimeout,
-            "minSessionTimeout", ZooKeeperOptions.Builder::minSessionTimeout,
-            "maxSessionTimeout", ZooKeeperOptions.Builder::maxSessionTimeout);
+    private static final Map<String, BiConsumer<ZooKeeperOptions.Builder, String>> PARAMETERS = ImmutableSortedMap.of(
+            "deferSetup",
+            (options, text) -> options.deferSetup(flag("deferSetup", text)),
+            "connectionTimeout",
+            (options, text) -> options.connectionTimeout(duration("connectionTimeout", text)),
+            "minSessionTimeout",
+            (options, text) -> options.minSessionTimeout(duration("minSessionTimeout", text)),
+            "maxSessionTimeout",
+            (options, text) -> options.maxSessionTimeout(duration("maxSessionTimeout", text)));
 
     private static final Pattern DELIMITER = Pattern.compile("[!$&'()*+,;=:@]");
 
@@ -120,16 +125,23 @@ public final class ZooKeeperBackendProvider implements BackendProvider {
         for (String parameter : query.split("&", -1)) {
             int equals = parameter.indexOf('=');
             String name = equals < 0 ? parameter : parameter.substring(0, equals);
-            BiConsumer<ZooKeeperOptions.Builder, Duration> option = PARAMETERS.get(name);
+            BiConsumer<ZooKeeperOptions.Builder, String> option = PARAMETERS.get(name);
             if (option == null) {
                 throw malformed(
                         "unknown parameter '" + name + "'; known are " + String.join(", ", PARAMETERS.keySet()));
             }
-            option.accept(options, duration(name, equals < 0 ? "" : parameter.substring(equals + 1)));
+            option.accept(options, equals < 0 ? "" : parameter.substring(equals + 1));
             if (!read.add(name)) {
                 throw malformed("the parameter '" + name + "' occurs twice");
             }
         }
+    }
+
+    private static boolean flag(String name, String text) {
+        if (!text.equals("true") && !text.equals("false")) {
+            throw malformed("the parameter '" + name + "' must be true or false");
+        }
+        return text.equals("true");
     }
 
     private static Duration duration(String name, String text) {

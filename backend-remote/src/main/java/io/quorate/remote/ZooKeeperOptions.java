@@ -45,6 +45,7 @@ public final class ZooKeeperOptions {
     private final int maxValueBytes;
     private final int maxCommitSize;
     private final int maxRequestBytes;
+    private final boolean deferSetup;
     private final Duration minSessionTimeout;
     private final Duration maxSessionTimeout;
     private final @Nullable Supplier<CuratorFrameworkFactory.Builder> curator;
@@ -60,6 +61,7 @@ public final class ZooKeeperOptions {
         this.maxValueBytes = from.maxValueBytes;
         this.maxCommitSize = from.maxCommitSize;
         this.maxRequestBytes = from.maxRequestBytes;
+        this.deferSetup = from.deferSetup;
         this.minSessionTimeout = from.minSessionTimeout;
         this.maxSessionTimeout = from.maxSessionTimeout;
         this.curator = from.curator;
@@ -129,6 +131,11 @@ public final class ZooKeeperOptions {
     /** Returns the value of {@link Builder#maxCommitSize}. */
     public int maxCommitSize() {
         return maxCommitSize;
+    }
+
+    /** Returns the value of {@link Builder#deferSetup}. */
+    public boolean deferSetup() {
+        return deferSetup;
     }
 
     /** Returns the value of {@link Builder#maxRequestBytes}. */
@@ -286,6 +293,7 @@ public final class ZooKeeperOptions {
                 + ", namespace=" + namespace + ", authentication=" + authentication + ", accessControl=" + accessControl
                 + ", clientProperties=" + new TreeSet<>(clientProperties.keySet()) + ", maxValueBytes="
                 + maxValueBytes + ", maxCommitSize=" + maxCommitSize + ", maxRequestBytes=" + maxRequestBytes
+                + ", deferSetup=" + deferSetup
                 + ", sessionTimeout=" + minSessionTimeout + ".." + maxSessionTimeout + "]";
     }
 
@@ -313,6 +321,7 @@ public final class ZooKeeperOptions {
         private int maxValueBytes = Capabilities.DEFAULT_MAX_VALUE_BYTES;
         private int maxCommitSize = Capabilities.DEFAULT_MAX_COMMIT_SIZE;
         private int maxRequestBytes = DEFAULT_MAX_REQUEST_BYTES;
+        private boolean deferSetup;
         private Duration minSessionTimeout = Duration.ofSeconds(4);
         private Duration maxSessionTimeout = Duration.ofSeconds(40);
         private @Nullable Supplier<CuratorFrameworkFactory.Builder> curator = null;
@@ -332,6 +341,7 @@ public final class ZooKeeperOptions {
             this.maxValueBytes = from.maxValueBytes;
             this.maxCommitSize = from.maxCommitSize;
             this.maxRequestBytes = from.maxRequestBytes;
+            this.deferSetup = from.deferSetup;
             this.minSessionTimeout = from.minSessionTimeout;
             this.maxSessionTimeout = from.maxSessionTimeout;
             this.curator = from.curator;
@@ -400,6 +410,17 @@ public final class ZooKeeperOptions {
          */
         public Builder maxRequestBytes(int value) {
             this.maxRequestBytes = value;
+            return this;
+        }
+
+        /**
+         * Sets whether the first commit creates the namespace and the adapter's own nodes, instead of the first
+         * session. It is meant for tools that only read, which then leave nothing behind after a mistyped namespace.
+         * While the nodes are missing, a snapshot may report an older revision than the ensemble's, so do not take
+         * backups with it. The default is false.
+         */
+        public Builder deferSetup(boolean value) {
+            this.deferSetup = value;
             return this;
         }
 

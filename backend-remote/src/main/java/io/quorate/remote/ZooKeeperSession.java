@@ -22,6 +22,7 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Snapshot;
+import io.quorate.spi.SurveySupport;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.TicketName;
@@ -202,6 +203,9 @@ final class ZooKeeperSession implements Session {
 
     @Override
     public <T> Optional<T> unwrap(Class<T> type) {
+        if (type == SurveySupport.class) {
+            return Optional.of(type.cast(new ZooKeeperSurvey(context)));
+        }
         return type == BackupSupport.class
                 ? Optional.of(type.cast(new ZooKeeperBackups(context)))
                 : Session.super.unwrap(type);

@@ -13,6 +13,8 @@ import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.OpenSession;
+import io.quorate.spi.Place;
+import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import java.time.Duration;
 import java.util.List;
@@ -63,6 +65,11 @@ public final class AdminRequests {
         return read(
                 "the catalog",
                 () -> context.call(session -> new CatalogScan<>(session, roots, CatalogScan.LIMIT).run(catalog)));
+    }
+
+    /** Runs a survey of the client's place. */
+    public CompletableFuture<Place> survey(BiFunction<Backend, Session, CompletableFuture<Place>> survey) {
+        return read("the survey of the namespaces", () -> context.call(session -> survey.apply(backend(), session)));
     }
 
     /** Lists the open sessions of all clients. */

@@ -1,0 +1,72 @@
+package io.quorate.spi;
+
+import io.quorate.Key;
+import io.quorate.internal.Printable;
+import io.quorate.internal.SimilarNames;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The backend and the namespace in which a client acts, and whether applications use them. Tools check it to find a
+ * mistyped namespace.
+ *
+ * <p>A backend removes the queues of free locks, and does not know the namespace of a session. An idle application that
+ * only uses locks may therefore show in {@code otherSessions} alone.
+ *
+ * @param name the address and the namespace, for people and without secrets
+ * @param namespace the namespace from the root of the backend. On ZooKeeper it includes the path of the URI
+ * @param isUsed whether the namespace has entries or tickets, apart from those of namespaces below it
+ * @param otherNamespaces the other used namespaces, sorted and from the root of the backend. The search is bounded, and
+ *     may miss some in a large or deep tree
+ * @param otherSessions the number of other sessions, in any namespace. On ZooKeeper, only those with the same path in
+ *     their URI count
+ */
+public record Place(String name, Key namespace, boolean isUsed, List<Key> otherNamespaces, int otherSessions) {
+
+    private static final int SHOWN = 8;
+
+    /** Escapes foreign text in the name, and copies the list. */
+    public Place {
+        name = Printable.printable(name);
+        otherNamespaces = List.copyOf(otherNamespaces);
+    }
+
+    /** Returns the {@link #name} of a client's namespace. It needs no connection. */
+    public static String nameOf(Backend backend, Key namespace) {
+        // Operators know ZooKeeper's own namespace as the path of the URI.
+        String address = backend.address().replaceFirst("\\?namespace=(/$)?", "");
+        return Printable.printable(
+                (address.isEmpty() ? "a backend without an address" : address) + ", namespace " + namespace);
+    }
+
+    /** Returns the other namespaces below this one. */
+    public List<Key> namespacesBelow() {
+        return otherNamespaces.stream()
+                .filter(other -> other.startsWith(namespace))
+                .toList();
+    }
+
+    /**
+     * Returns why the place looks wrong, such as {@code nothing is in /order; this backend has /orders}. Empty if it is
+     * used, or if clients are connected and no other namespace is used.
+     */
+    public Optional<String> doubt() {
+        if (isUsed || (otherNamespaces.isEmpty() && otherSessions > 0)) {
+            return Optional.empty();
+        }
+        String rest =
+                otherNamespaces.isEmpty() ? "no application uses this backend" : "this backend has " + describeOthers();
+        return Optional.of(Printable.printable("nothing is in " + namespace + "; " + rest));
+    }
+
+    /** Lists some of the other namespaces for a message, the most similar one first. */
+    public String describeOthers() {
+        List<String> names = otherNamespaces.stream().map(Key::toString).toList();
+        return SimilarNames.list(namespace.toString(), names, SHOWN);
+    }
+
+    @Override
+    public String toString() {
+        return Printable.describe(this);
+    }
+}
