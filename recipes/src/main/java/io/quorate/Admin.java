@@ -34,7 +34,9 @@ import io.quorate.lock.DistributedSemaphore;
 import io.quorate.queue.TaskQueue;
 import io.quorate.queue.TaskQueueSnapshot;
 import io.quorate.queue.internal.StoredTask;
+import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeHost;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
@@ -65,7 +67,7 @@ import java.util.concurrent.CompletableFuture;
  * {@link TimeoutExceededException}, and a change with {@link OutcomeUnknownException} because it may have happened.
  * Once the client is closed, futures fail with {@link SessionClosedException}.
  */
-public final class Admin {
+public final class Admin implements RecipeHost {
 
     /** The kinds of recipes. */
     public enum Kind {
@@ -145,9 +147,38 @@ public final class Admin {
     private final RecipeContext context;
     private final AdminRequests requests;
 
-    Admin(RecipeContext context, AdminRequests requests) {
-        this.context = context;
+    Admin(AdminRequests requests) {
+        this.context = requests.context();
         this.requests = requests;
+    }
+
+    /**
+     * Returns the same operations for a named operator, whose name and reason the {@linkplain #auditLog() audit log}
+     * records. The result is also a host for recipes, as in {@code ConfigPublisher.of(admin, "shop")}. A client shares
+     * its circuit breakers, so use {@link CircuitBreaker#overrideByName} for them.
+     *
+     * @param name not blank; Quorate does not check it
+     * @param reason may be empty; must contain no secret
+     */
+    public Admin asOperator(String name, String reason) {
+        return new Admin(requests.forOperator(name, reason));
+    }
+
+    @Override
+    @ForAuthors
+    public RecipeContext context() {
+        return context;
+    }
+
+    /**
+     * Reads the recorded actions in the client's namespace, the newest first.
+     *
+     * <p>The log keeps the last 500 actions of {@linkplain #asOperator named operators}. Separately, it keeps the last
+     * 500 interventions of other code, such as an eviction or a pause. It omits the normal work of such code, such as a
+     * publish.
+     */
+    public CompletableFuture<List<AuditRecord>> auditLog() {
+        return requests.auditLog();
     }
 
     /** Describes the members or servers of the backend. An unavailable backend is an answer, not a failure. */
@@ -220,7 +251,7 @@ public final class Admin {
      * @return completes with false if the contender had left before
      */
     public CompletableFuture<Boolean> evict(Contender contender) {
-        return requests.evict(contender.owner(), contender.ticket());
+        return requests.evict(contender.owner(), contender.token(), contender.ticket());
     }
 
     /**
@@ -440,7 +471,10 @@ public final class Admin {
                 ScheduledJob.QUEUES,
                 ConfigPublisher.INSTANCES);
         Backups.Recipes recipes = new Backups.Recipes(
-                queueRoots, entry -> StoredTask.portableValue(entry).or(() -> PortableConfig.portableValue(entry)));
+                queueRoots,
+                entry -> StoredTask.portableValue(entry)
+                        .or(() -> PortableConfig.portableValue(entry))
+                        .or(() -> AuditLog.portableValue(entry)));
         return new Backups(context, requests.backend(), requests.sessionOptions(), recipes);
     }
 }

@@ -24,6 +24,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
+import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
@@ -45,6 +46,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 
 /**
  * A client of a backend: the entry point to the recipes.
@@ -74,7 +76,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     private Quorate(ClientLifecycle lifecycle) {
         this.lifecycle = lifecycle;
         this.context = lifecycle.context();
-        this.admin = new Admin(context, lifecycle.adminRequests());
+        this.admin = new Admin(lifecycle.adminRequests());
     }
 
     /**
@@ -357,7 +359,25 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         private Optional<Executor> callbackExecutor = Optional.empty();
         private final Set<QuorateListener> listeners = new LinkedHashSet<>();
 
+        private UnaryOperator<AuditLog> operator = UnaryOperator.identity();
+
         private Builder() {}
+
+        /**
+         * Makes all actions of the client those of a named operator, as {@link Admin#asOperator} does. Use it for a
+         * tool, not for an application, whose normal work would displace the operators' records in the audit log.
+         *
+         * @param name not blank; Quorate does not check it
+         * @param reason may be empty; must contain no secret
+         */
+        public Builder operator(String name, String reason) {
+            requireNonNull(reason, "reason");
+            if (requireNonNull(name, "name").isBlank()) {
+                throw new IllegalArgumentException("the operator's name must not be blank: the audit log shows it");
+            }
+            operator = log -> log.forOperator(name, reason);
+            return this;
+        }
 
         /**
          * Sets the name of the client, as people see it in the queue of a lock: 1 to 128 characters without control
@@ -482,7 +502,12 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         }
 
         private ClientLifecycle.Settings settings() {
-            return new ClientLifecycle.Settings(session, operationTimeout, callbackExecutor, List.copyOf(listeners));
+            return new ClientLifecycle.Settings(
+                    session,
+                    operationTimeout,
+                    callbackExecutor,
+                    List.copyOf(listeners),
+                    operator.apply(new AuditLog(session.ownerName())));
         }
     }
 }

@@ -212,7 +212,10 @@ final class EntryLatch implements DistributedCountDownLatch {
             if (counted.size() <= MAX_PARTS) {
                 removal.delete(root);
             }
-            return session.commit(removal.build())
+            return context.auditLog()
+                    .routineAction("latch reset", name)
+                    .replacing(counted.size() + " counted parts")
+                    .commit(session, removal.build())
                     .thenCompose(done -> counted.size() > MAX_PARTS
                             ? reset(session, 0)
                             : CompletableFuture.<Void>completedFuture(null))

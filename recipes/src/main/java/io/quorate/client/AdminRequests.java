@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.AuditRecord;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Key;
@@ -8,6 +9,8 @@ import io.quorate.QuorateException;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
+import io.quorate.recipe.AuditLog;
+import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
@@ -19,6 +22,7 @@ import io.quorate.spi.SessionOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -31,12 +35,27 @@ import java.util.function.UnaryOperator;
  */
 public final class AdminRequests {
 
-    private final RecipeContext context;
+    private final ClientContext context;
     private final SessionSource sessions;
 
-    AdminRequests(RecipeContext context, SessionSource sessions) {
+    AdminRequests(ClientContext context, SessionSource sessions) {
         this.context = context;
         this.sessions = sessions;
+    }
+
+    /** Returns the requests of a named operator on the same client. */
+    public AdminRequests forOperator(String name, String reason) {
+        return new AdminRequests(context.forOperator(name, reason), sessions);
+    }
+
+    /** Returns the context in which the requests run. */
+    public RecipeContext context() {
+        return context;
+    }
+
+    /** Reads the audit log. */
+    public CompletableFuture<List<AuditRecord>> auditLog() {
+        return read("the audit log", () -> context.call(AuditLog::read));
     }
 
     /** Returns the backend of the client. */
@@ -78,11 +97,14 @@ public final class AdminRequests {
     }
 
     /** Deletes the ticket of an owner. The future completes with false if the ticket was gone. */
-    public CompletableFuture<Boolean> evict(String owner, Key ticket) {
+    public CompletableFuture<Boolean> evict(String owner, long token, Key ticket) {
+        AuditedAction action = context.auditLog()
+                .action("evict", ticket.parent().orElse(ticket).toString())
+                .replacing(owner + " with token " + token);
         Commit removal = Commit.builder().delete(ticket).build();
         return change(
                 "evicting " + owner,
-                () -> context.call(session -> session.commit(removal)
+                () -> context.call(session -> action.commit(session, removal)
                         .thenApply(result -> true)
                         .exceptionallyCompose(
                                 failure -> CommitFailedException.Reason.NO_SUCH_KEY.isReasonOf(Failures.cause(failure))
@@ -92,7 +114,34 @@ public final class AdminRequests {
 
     /** Ends the session of any client. */
     public CompletableFuture<Void> endSession(SessionId session) {
-        return change("ending session " + session, () -> sessions.endSession(session));
+        return change(
+                "ending session " + session,
+                () -> ownerOf(session)
+                        .thenCompose(
+                                owner -> sessions.endSession(session).thenCompose(ended -> recordEnd(session, owner))));
+    }
+
+    /** Returns the owner name of a session, or empty if it has ended. A failure must not prevent its end. */
+    private CompletableFuture<Optional<String>> ownerOf(SessionId session) {
+        return context.session()
+                .thenCompose(own -> backend().sessions())
+                // The list lacks even this client if the backend does not know its sessions.
+                .thenApply(all -> all.isEmpty()
+                        ? Optional.of("")
+                        : all.stream()
+                                .filter(open -> open.id().equals(session))
+                                .findAny()
+                                .map(open -> open.owner().orElse("")))
+                .exceptionally(failure -> Optional.of(""));
+    }
+
+    private CompletableFuture<Void> recordEnd(SessionId session, Optional<String> owner) {
+        if (owner.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        AuditedAction action =
+                context.auditLog().action("session end", session.toString()).replacing(owner.get());
+        return context.call(action::recordSeparately).handle((recorded, failure) -> null);
     }
 
     private <T> CompletableFuture<T> read(String what, Supplier<CompletableFuture<T>> request) {

@@ -6,6 +6,7 @@ import io.quorate.QuorateListener;
 import io.quorate.Subscription;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Session;
@@ -40,6 +41,7 @@ final class ClientContext implements RecipeContext {
     private final SessionSource sessions;
     private final Events events;
     private final CloseActions closeActions;
+    private final AuditLog auditLog;
 
     /** The client's own context; {@code null} if this is it. */
     private final @Nullable ClientContext parent;
@@ -47,15 +49,21 @@ final class ClientContext implements RecipeContext {
     private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
     private final ReentrantLock creating = new ReentrantLock();
 
-    ClientContext(Services services, Events events, CloseActions closeActions) {
-        this(services, events, closeActions, null);
+    ClientContext(Services services, Events events, CloseActions closeActions, AuditLog auditLog) {
+        this(services, events, closeActions, auditLog, null);
     }
 
-    private ClientContext(Services services, Events events, CloseActions closeActions, @Nullable ClientContext parent) {
+    private ClientContext(
+            Services services,
+            Events events,
+            CloseActions closeActions,
+            AuditLog auditLog,
+            @Nullable ClientContext parent) {
         this.services = services;
         this.sessions = services.sessions();
         this.events = events;
         this.closeActions = closeActions;
+        this.auditLog = auditLog;
         this.parent = parent;
     }
 
@@ -185,7 +193,17 @@ final class ClientContext implements RecipeContext {
 
     @Override
     public RecipeContext forParts() {
-        return new ClientContext(services, Events.NONE, new CloseActions(), this);
+        return new ClientContext(services, Events.NONE, new CloseActions(), auditLog, this);
+    }
+
+    /** Returns a context of the same client whose actions are those of a named operator. */
+    ClientContext forOperator(String name, String reason) {
+        return new ClientContext(services, events, closeActions, auditLog.forOperator(name, reason), this);
+    }
+
+    @Override
+    public AuditLog auditLog() {
+        return auditLog;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.QuorateListener;
 import io.quorate.Subscription;
+import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
@@ -31,10 +32,11 @@ public final class ClientLifecycle {
             SessionOptions session,
             Duration operationTimeout,
             Optional<Executor> callbackExecutor,
-            List<QuorateListener> listeners) {}
+            List<QuorateListener> listeners,
+            AuditLog auditLog) {}
 
     private final SessionSource sessions;
-    private final RecipeContext context;
+    private final ClientContext context;
     private final CloseActions closeActions = new CloseActions();
     private final @Nullable Backend ownBackend;
     private final CallbackThreads threads;
@@ -64,7 +66,8 @@ public final class ClientLifecycle {
         this.context = new ClientContext(
                 new ClientContext.Services(sessions, settings.operationTimeout(), callbacks, tasks, delays),
                 events,
-                closeActions);
+                closeActions,
+                settings.auditLog());
     }
 
     /** Prefers the session's timer, because that needs no thread which could be refused as well. */

@@ -11,6 +11,7 @@ import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.config.ConfigPublisher.Content;
 import io.quorate.config.ConfigPublisher.Revision;
+import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
@@ -108,7 +109,7 @@ record ConfigStore(RecipeContext context, Session session, String name, ConfigKe
 
     /**
      * Returns a commit that replaces the head as it was read, and removes revisions that it no longer names. There is
-     * room for one more operation.
+     * room for a guard, a revision and an audit record.
      */
     Commit.Builder replaceHead(ConfigTree tree, Head next, List<Key> revisions) {
         Commit.Builder commit = Commit.builder();
@@ -117,9 +118,15 @@ record ConfigStore(RecipeContext context, Session session, String name, ConfigKe
                         head -> commit.update(head, next.format()), () -> commit.create(keys.head(), next.format()));
         revisions.stream()
                 .filter(key -> !next.keeps(ConfigKeys.numberOf(key)))
-                .limit(session.capabilities().maxCommitSize() - 3)
+                .limit(session.capabilities().maxCommitSize() - 4)
                 .forEach(commit::delete);
         return commit;
+    }
+
+    /** Describes a head for the audit log. */
+    static String describe(Head head) {
+        return "revision " + head.published()
+                + head.canary().map(canary -> ", canary " + canary.revision()).orElse("");
     }
 
     /** Ends the canary, and returns whether there was one. */
@@ -131,7 +138,10 @@ record ConfigStore(RecipeContext context, Session session, String name, ConfigKe
                                 : call.commit(
                                                 session,
                                                 replaceHead(tree, tree.head().withoutCanary(), revisions)
-                                                        .build())
+                                                        .build(),
+                                                context.auditLog()
+                                                        .action("config withdraw", name)
+                                                        .replacing(describe(tree.head())))
                                         .thenApply(done -> true)
                                         .exceptionallyCompose(Failures.ifOutdated(() -> withdrawCanary(call))))
                 .thenCompose(result -> result);
@@ -147,9 +157,12 @@ record ConfigStore(RecipeContext context, Session session, String name, ConfigKe
         if (ops.isEmpty()) {
             return removeParents().thenApply(done -> false);
         }
-        int count = Math.min(ops.size(), session.capabilities().maxCommitSize() - 1);
+        int count = Math.min(ops.size(), session.capabilities().maxCommitSize() - 2);
+        AuditedAction action = context.auditLog()
+                .action(count < ops.size() ? "config delete in part" : "config delete", name)
+                .replacing(describe(tree.head()));
         List<Guard> guards = tree.headEntry().map(Guard::unchanged).stream().toList();
-        return call.commit(session, new Commit(guards, ops.subList(0, count)))
+        return call.commit(session, new Commit(guards, ops.subList(0, count)), action)
                 .thenCompose(done ->
                         count < ops.size() ? delete(call) : removeParents().thenApply(removed -> true))
                 .thenApply(rest -> true)

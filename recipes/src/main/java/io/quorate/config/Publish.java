@@ -16,6 +16,7 @@ import io.quorate.config.ConfigPublisher.Difference;
 import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.Failures;
 import java.time.Duration;
 import java.util.List;
@@ -271,7 +272,30 @@ final class Publish {
                 // The end of a rollout does not change the head.
                 commit.guard(Guard.exists(store.keys().root().child(head.rollout())));
             }
-            return call.commit(store.session(), commit.build()).thenApply(done -> result);
+            return call.commit(store.session(), commit.build(), action(next, result))
+                    .thenApply(done -> result);
+        }
+
+        /** Names revisions only, because each value may be a secret. */
+        private AuditedAction action(Head next, Publication result) {
+            String verb = switch (update.base()) {
+                case PUBLISHED -> "publish";
+                case NOTHING -> "apply";
+                case HISTORY -> "rollback";
+                case CANARY -> "promote";
+            };
+            String target = store.name()
+                    + (next.canary().isPresent() ? ": canary " : ": revision ")
+                    + result.revision()
+                    + (update.base() == ConfigUpdate.Base.HISTORY ? ", from revision " + update.baseRevision() : "")
+                    + (update.rollout().isEmpty() ? "" : ", in a rollout")
+                    + (update.isForced() ? ", forced" : "")
+                    + (next.limit() == head.limit() ? "" : ", history of " + next.limit());
+            return store.context()
+                    .auditLog()
+                    .routineAction("config " + verb, target)
+                    .replacing(ConfigStore.describe(head))
+                    .because(update.comment());
         }
     }
 }

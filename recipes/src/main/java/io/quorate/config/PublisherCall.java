@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.quorate.Commit;
 import io.quorate.CommitResult;
 import io.quorate.QuorateException;
+import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.Failures;
 import io.quorate.spi.Session;
 import java.util.concurrent.CancellationException;
@@ -35,14 +36,14 @@ final class PublisherCall {
     }
 
     /** Sends a commit unless the call has ended. */
-    CompletableFuture<CommitResult> commit(Session session, Commit commit) {
+    CompletableFuture<CommitResult> commit(Session session, Commit commit, AuditedAction action) {
         // Counts first, so that either end() sees the commit or this method sees the end.
         possible.incrementAndGet();
         if (ended.isDone()) {
             possible.decrementAndGet();
             return failedFuture(new CancellationException());
         }
-        return untilEnd(Failures.commit(session, commit)).whenComplete((done, failure) -> {
+        return untilEnd(action.commit(session, commit)).whenComplete((done, failure) -> {
             if (failure != null && Failures.of(failure).outcome() != QuorateException.Outcome.UNKNOWN) {
                 possible.decrementAndGet();
             }

@@ -10,7 +10,10 @@ import io.quorate.Watcher;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.job.DueTimes.Decision;
 import io.quorate.job.JobSnapshot.Outcome;
+import io.quorate.job.JobSnapshot.Pause;
 import io.quorate.job.JobSnapshot.Run;
+import io.quorate.recipe.AuditLog;
+import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
@@ -147,18 +150,33 @@ final class JobEntry {
 
     /** Changes a record that has begun, without a guard. The job's serial executor decides. */
     CompletableFuture<Decision> amend(UnaryOperator<JobRecord> change) {
-        return update(serialExecutor, record -> record.hasBegun() ? change.apply(record) : record);
+        return update(serialExecutor, record -> record.hasBegun() ? change.apply(record) : record, Change::toUpdate);
     }
 
     /** Changes the record for a user, whose thread may wait for that. Nothing depends on the callback executor. */
     CompletableFuture<Decision> change(UnaryOperator<JobRecord> change) {
-        return update(Runnable::run, change);
+        return update(Runnable::run, change, decided -> decided.toUpdate().recordedAs(action(decided)));
     }
 
-    private CompletableFuture<Decision> update(Executor executor, UnaryOperator<JobRecord> change) {
+    /** A user either changes the pause, or requests a run. */
+    private AuditedAction action(Change change) {
+        AuditLog audit = context.auditLog();
+        Optional<Pause> before = change.before().pause();
+        Optional<Pause> after = change.decision().record().pause();
+        if (after.equals(before)) {
+            return audit.routineAction("job run", name);
+        }
+        return after.map(pause -> audit.action("job pause", name).because(pause.reason()))
+                .orElseGet(() -> audit.action("job resume", name))
+                .replacing(before.map(pause -> "paused by " + pause.by() + ": " + pause.reason())
+                        .orElse("not paused"));
+    }
+
+    private CompletableFuture<Decision> update(
+            Executor executor, UnaryOperator<JobRecord> change, Function<Change, Update<Change>> toUpdate) {
         CompletableFuture<Change> update = Update.run(context, key, executor, entry -> {
             JobRecord before = recordOf(entry);
-            return new Change(before, Decision.of(change.apply(before))).toUpdate();
+            return toUpdate.apply(new Change(before, Decision.of(change.apply(before))));
         });
         CompletableFuture<Decision> result = update.thenApply(this::report);
         // A user who has stopped waiting stops further attempts.

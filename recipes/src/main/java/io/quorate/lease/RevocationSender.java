@@ -4,6 +4,7 @@ import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Guard;
 import io.quorate.Key;
+import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.Failures;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -17,11 +18,13 @@ final class RevocationSender {
 
     private final Session session;
     private final Key queue;
+    private final AuditedAction action;
     private final Supplier<CompletableFuture<QueueView>> listing;
 
-    RevocationSender(Session session, Key queue, Supplier<CompletableFuture<QueueView>> listing) {
+    RevocationSender(Session session, Key queue, AuditedAction action, Supplier<CompletableFuture<QueueView>> listing) {
         this.session = session;
         this.queue = queue;
+        this.action = action;
         this.listing = listing;
     }
 
@@ -63,7 +66,8 @@ final class RevocationSender {
     private CompletableFuture<Boolean> write(Revocation revocation, boolean over) {
         Key key = Revocation.key(queue);
         Commit.Builder commit = Commit.builder().guard(Guard.exists(queue));
-        return session.commit(
+        return action.commit(
+                        session,
                         over
                                 ? commit.update(key, revocation.toBytes()).build()
                                 : commit.createOwned(key, revocation.toBytes()).build())

@@ -10,6 +10,7 @@ import io.quorate.Key;
 import io.quorate.Watcher;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
@@ -255,7 +256,10 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
     }
 
     private CompletableFuture<Integer> revoke(String reason) {
-        return context.call(session -> new RevocationSender(session, queue(), () -> list(session))
+        AuditedAction action = context.auditLog()
+                .routineAction("ask to release", queue().toString())
+                .because(reason);
+        return context.call(session -> new RevocationSender(session, queue(), action, () -> list(session))
                 .send(context.sessionOptions().ownerName(), reason));
     }
 

@@ -10,6 +10,7 @@ import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
 import io.quorate.lease.WaitQueue;
+import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.Update;
@@ -134,7 +135,14 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
                 permitsKey,
                 found -> expected.isPresent() && expected.getAsInt() != permits(found)
                         ? Update.keep(false)
-                        : Update.put(SemaphoreRule.setting(permits), true));
+                        : Update.put(SemaphoreRule.setting(permits), true).recordedAs(action(found, permits)));
+    }
+
+    private AuditedAction action(Optional<Entry> found, int permits) {
+        OptionalInt before = found.map(SemaphoreRule::storedPermits).orElse(OptionalInt.empty());
+        return context.auditLog()
+                .routineAction("semaphore set", name() + ": " + permits + " permits")
+                .replacing(before.isPresent() ? before.getAsInt() + " permits" : "");
     }
 
     static void refuseNegative(int permits) {

@@ -14,6 +14,7 @@ import io.quorate.Op;
 import io.quorate.TooLargeException;
 import io.quorate.lease.TicketNote;
 import io.quorate.queue.internal.StoredTask;
+import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Changes and reads the entries of one queue. Safe for use by many threads. */
@@ -230,24 +232,31 @@ final class TaskStore {
 
     /** Commits the removal of a task together with other guards and changes, which come first in the commit. */
     CompletableFuture<CommitResult> remove(Session session, StoredTask task, List<Guard> guards, List<Op> changes) {
+        return remove(session::commit, keysOf(task), guards, changes);
+    }
+
+    private List<Key> keysOf(StoredTask task) {
         List<Key> obsolete = new ArrayList<>(List.of(task.key(), keys.slot(task.slot())));
         if (task.payload().isEmpty()) {
             obsolete.add(keys.payload(task.id()));
         }
-        return remove(session, obsolete, guards, changes);
+        return obsolete;
     }
 
     private CompletableFuture<CommitResult> remove(
-            Session session, List<Key> obsolete, List<Guard> guards, List<Op> changes) {
+            Function<Commit, CompletableFuture<CommitResult>> send,
+            List<Key> obsolete,
+            List<Guard> guards,
+            List<Op> changes) {
         List<Op> all = new ArrayList<>(changes);
         obsolete.forEach(key -> all.add(new Op.Delete(key, Op.ANY_REVISION)));
-        return session.commit(new Commit(guards, all)).exceptionallyCompose(failure -> {
+        return send.apply(new Commit(guards, all)).exceptionallyCompose(failure -> {
             // An operator may have deleted a part of the task, but without its first entry there is no task.
             if (Failures.of(failure) instanceof CommitFailedException refused
                     && refused.reason() == Reason.NO_SUCH_KEY
                     && obsolete.indexOf(refused.key()) > 0) {
                 return remove(
-                        session,
+                        send,
                         obsolete.stream()
                                 .filter(key -> !key.equals(refused.key()))
                                 .toList(),
@@ -262,7 +271,11 @@ final class TaskStore {
     CompletableFuture<Boolean> delete(TaskQueue.Task seen) {
         return change(
                 seen,
-                (session, task) -> remove(session, task, List.of(), List.of())
+                (session, task) -> remove(
+                                commit -> action("task delete", task, seen).commit(session, commit),
+                                keysOf(task),
+                                List.of(),
+                                List.of())
                         .thenCompose(done -> removeIfEmpty().thenApply(removed -> done)));
     }
 
@@ -272,8 +285,16 @@ final class TaskStore {
                 ? CompletableFuture.completedFuture(false)
                 : change(
                         seen,
-                        (session, task) -> session.commit(
-                                replacing(task, waiting(task, 0, 0)).build()));
+                        (session, task) -> action("task put back", task, seen)
+                                .commit(
+                                        session,
+                                        replacing(task, waiting(task, 0, 0)).build()));
+    }
+
+    private AuditedAction action(String action, StoredTask task, TaskQueue.Task seen) {
+        return context.auditLog()
+                .routineAction(action, name + ": " + task.id())
+                .replacing(seen.deliveries() + " deliveries");
     }
 
     /** A change of a task, which fails if the task has changed. */

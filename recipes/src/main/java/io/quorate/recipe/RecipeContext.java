@@ -72,6 +72,9 @@ public interface RecipeContext extends RecipeHost {
      */
     <T> CompletableFuture<T> call(Function<Session, CompletableFuture<T>> operation);
 
+    /** Returns the log that records operators' actions, with the operator for whom this context acts. */
+    AuditLog auditLog();
+
     // ---- blocking
 
     /**

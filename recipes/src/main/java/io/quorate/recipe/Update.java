@@ -30,27 +30,30 @@ public final class Update<T> {
     private final boolean deletes;
     private final List<Guard> guards;
     private final T result;
+    private final @Nullable AuditedAction action;
 
-    private Update(@Nullable Bytes value, boolean deletes, List<Guard> guards, T result) {
+    private Update(
+            @Nullable Bytes value, boolean deletes, List<Guard> guards, T result, @Nullable AuditedAction action) {
         this.value = value;
         this.deletes = deletes;
         this.guards = guards;
         this.result = result;
+        this.action = action;
     }
 
     /** Returns the decision to store a value. A missing entry is created. */
     public static <T> Update<T> put(Bytes value, T result) {
-        return new Update<>(requireNonNull(value, "value"), false, List.of(), result);
+        return new Update<>(requireNonNull(value, "value"), false, List.of(), result, null);
     }
 
     /** Returns the decision to delete the entry, if it exists. */
     public static <T> Update<T> delete(T result) {
-        return new Update<>(null, true, List.of(), result);
+        return new Update<>(null, true, List.of(), result, null);
     }
 
     /** Returns the decision to change nothing. */
     public static <T> Update<T> keep(T result) {
-        return new Update<>(null, false, List.of(), result);
+        return new Update<>(null, false, List.of(), result, null);
     }
 
     /**
@@ -63,7 +66,13 @@ public final class Update<T> {
                 deletes,
                 Stream.concat(guards.stream(), Stream.of(requireNonNull(guard, "guard")))
                         .toList(),
-                result);
+                result,
+                action);
+    }
+
+    /** Returns the same decision with a record in the audit log. A decision that changes nothing leaves no record. */
+    public Update<T> recordedAs(AuditedAction audited) {
+        return new Update<>(value, deletes, guards, result, requireNonNull(audited, "audited"));
     }
 
     /**
@@ -131,11 +140,15 @@ public final class Update<T> {
             }
             return CompletableFuture.completedFuture(null);
         }
-        return context.call(session -> session.commit(commit.build()))
-                .thenRun(() -> outcome.complete(result))
-                .exceptionallyCompose(Failures.ifOutdated(() -> {
-                    repeat.accept(mode);
-                    return CompletableFuture.completedFuture(null);
-                }));
+        CompletableFuture<?> sent = context.call(
+                session -> action == null ? session.commit(commit.build()) : action.commit(session, commit.build()));
+        if (action != null) {
+            // The caller may give up while the action reads the audit log.
+            outcome.whenComplete((done, failure) -> sent.cancel(false));
+        }
+        return sent.thenRun(() -> outcome.complete(result)).exceptionallyCompose(Failures.ifOutdated(() -> {
+            repeat.accept(mode);
+            return CompletableFuture.completedFuture(null);
+        }));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
 import io.quorate.spi.EventLoop;
@@ -37,6 +38,7 @@ public final class TestContext {
                 new ClientContext.Services(
                         sessions, Duration.ofSeconds(10), new RetryingExecutor(callbacks, delays), tasks, delays),
                 Events.NONE,
-                new CloseActions());
+                new CloseActions(),
+                new AuditLog("test"));
     }
 }

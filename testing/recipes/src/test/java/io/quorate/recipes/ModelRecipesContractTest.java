@@ -1,5 +1,6 @@
 package io.quorate.recipes;
 
+import io.quorate.recipes.testing.AuditContract;
 import io.quorate.recipes.testing.CallbackExecutorContract;
 import io.quorate.recipes.testing.CatalogContract;
 import io.quorate.recipes.testing.EntryWatcherContract;
@@ -19,6 +20,9 @@ final class ModelRecipesContractTest {
             return SEEDS.current();
         }
     }
+
+    @Nested
+    final class AuditSuite extends AuditContract implements OnModel {}
 
     @Nested
     final class CatalogSuite extends CatalogContract implements OnModel {}

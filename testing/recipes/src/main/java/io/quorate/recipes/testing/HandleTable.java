@@ -81,7 +81,7 @@ final class HandleTable {
         Key key = Key.of(NAME);
         return List.of(
                 row(Quorate.class, Setup::client).reads("admin", "context"),
-                row(Admin.class, setup -> setup.client().admin()),
+                row(Admin.class, setup -> setup.client().admin()).reads("asOperator", "context"),
                 watcher(
                         "entries",
                         setup -> setup.client().watch(key),

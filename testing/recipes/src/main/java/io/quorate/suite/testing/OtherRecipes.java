@@ -8,6 +8,7 @@ import io.quorate.discovery.testing.DiscoveryContract;
 import io.quorate.group.testing.GroupContract;
 import io.quorate.queue.testing.TaskDeliveryContract;
 import io.quorate.queue.testing.TaskQueueContract;
+import io.quorate.recipes.testing.AuditContract;
 import io.quorate.recipes.testing.CallbackExecutorContract;
 import io.quorate.recipes.testing.CatalogContract;
 import io.quorate.recipes.testing.EntryWatcherContract;
@@ -139,6 +140,14 @@ public abstract class OtherRecipes implements BackendFixture.Factory {
 
     @Nested
     final class CallbackExecutorSuite extends CallbackExecutorContract {
+        @Override
+        public BackendFixture newFixture() {
+            return OtherRecipes.this.newFixture();
+        }
+    }
+
+    @Nested
+    final class AuditSuite extends AuditContract {
         @Override
         public BackendFixture newFixture() {
             return OtherRecipes.this.newFixture();
