@@ -105,7 +105,7 @@ final class BreakerCommand implements Runnable {
         }
     }
 
-    @Command(description = "Overrides a breaker for all instances.")
+    @Command(description = "Overrides a breaker for all instances. Needs --reason.")
     int override(
             @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Parameters(
@@ -114,18 +114,13 @@ final class BreakerCommand implements Runnable {
                                     "forced-open rejects all calls, disabled lets them pass, metrics-only also counts them.")
                     Mode mode,
             @Option(
-                            names = "--because",
-                            required = true,
-                            paramLabel = "TEXT",
-                            description = "The reason, for others who look.")
-                    String reason,
-            @Option(
                             names = "--for",
                             paramLabel = "TIME",
                             defaultValue = "1h",
                             description = "How long at most. The default is ${DEFAULT-VALUE}.")
                     Duration time)
             throws InterruptedException {
+        String reason = parent.operator().requiredReason();
         try (Quorate quorate = parent.open()) {
             boolean isKnown =
                     Queues.read(quorate.admin().watchCircuitBreakers()).containsKey(name);

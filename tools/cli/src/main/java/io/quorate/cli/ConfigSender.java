@@ -58,7 +58,7 @@ final class ConfigSender {
      * @param base the revision that a rollback or a promotion publishes
      */
     int send(ConfigUpdate change, OptionalLong base) throws InterruptedException {
-        ConfigUpdate update = options.applyTo(change);
+        ConfigUpdate update = options.applyTo(change, command.operator());
         try (Quorate quorate = command.open()) {
             ConfigPublisher publisher = quorate.configPublisher(name);
             if (options.isDryRun()) {

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
@@ -151,16 +150,11 @@ final class JobCommand implements Runnable {
         }
     }
 
-    @Command(description = "Lets no instance start a run until you resume the job. A run in progress continues.")
-    int pause(
-            @Parameters(paramLabel = "NAME", description = NAME) String name,
-            @Option(
-                            names = "--because",
-                            required = true,
-                            paramLabel = "TEXT",
-                            description = "The reason, for others who look.")
-                    String reason)
-            throws InterruptedException {
+    @Command(
+            description =
+                    "Lets no instance start a run until you resume the job. A run in progress continues. Needs --reason.")
+    int pause(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
+        String reason = parent.operator().requiredReason();
         try (Quorate quorate = parent.open()) {
             ScheduledJob job = handle(quorate, name);
             existing(job);

@@ -39,9 +39,6 @@ final class PublishOptions {
     @Option(names = "--on", paramLabel = "REVISION", description = "Fails unless this revision is current.")
     private @Nullable Long expected;
 
-    @Option(names = "--because", paramLabel = "TEXT", description = "The reason, for the history.")
-    private @Nullable String reason;
-
     @Option(
             names = "--for-later-release",
             paramLabel = "KEY",
@@ -68,14 +65,14 @@ final class PublishOptions {
     }
 
     /** Returns an update with these options. */
-    ConfigUpdate applyTo(ConfigUpdate change) {
+    ConfigUpdate applyTo(ConfigUpdate change, Operator operator) {
         if (isDryRun && isForced) {
             throw new IllegalArgumentException("--dry-run only checks, and --force skips the check; choose one");
         }
-        ConfigUpdate update = change.by(System.getProperty("user.name"));
+        ConfigUpdate update = change.by(operator.name());
         update = isForced ? update.force() : update.checkWithin(timeout);
         update = expected == null ? update : update.on(expected);
-        update = reason == null ? update : update.because(reason);
+        update = operator.reason().isEmpty() ? update : update.because(operator.reason());
         update = history == null ? update : update.keepHistory(history);
         for (String key : laterKeys) {
             update = update.forLaterRelease(key);

@@ -5,6 +5,7 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.breaker.CircuitBreaker.ManualOverride.Mode;
+import io.quorate.recipe.AuditedAction;
 import io.quorate.spi.Backend;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -51,6 +52,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             ShardsCommand.class,
             GroupsCommand.class,
             ConfigCommand.class,
+            AuditCommand.class,
             TreeCommand.class,
             MembersCommand.class,
             MemberCommand.class,
@@ -100,6 +102,9 @@ public final class QuorateCommand implements Runnable {
 
     @Mixin
     private Credentials.OfSource credentials = new Credentials.OfSource();
+
+    @Mixin
+    private Operator operator = new Operator();
 
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -195,6 +200,8 @@ public final class QuorateCommand implements Runnable {
         }
         // Failures are reported once, in words. The log of the ZooKeeper client would bury them.
         System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "off");
+        // The operator must learn of an action that has left no record.
+        System.setProperty("org.slf4j.simpleLogger.log." + AuditedAction.class.getName(), "warn");
         if (parsed.hasSubcommand()
                 && SERVERS.contains(parsed.subcommand().commandSpec().name())) {
             System.setProperty("org.slf4j.simpleLogger.log.io.quorate", "warn");
@@ -303,7 +310,12 @@ public final class QuorateCommand implements Runnable {
         return Quorate.builder()
                 .ownerName(owner == null ? defaultOwner() : owner)
                 .namespace(Key.of(namespace))
+                .operator(operator.name(), operator.reason())
                 .sessionTimeout(sessionTimeout);
+    }
+
+    Operator operator() {
+        return operator;
     }
 
     Duration sessionTimeout() {

@@ -213,7 +213,7 @@ final class ConfigCommandTest {
     @Test
     void configurationIsPublishedComparedAndRolledBack() {
         expect(0, "publish", "shop", "limit=6", "colour=red");
-        expect(0, "publish", "shop", "limit=7", "--remove", "colour", "--because", "sale");
+        expect(0, "publish", "shop", "limit=7", "--remove", "colour", "--reason", "sale");
         expect(0, "get", "shop");
         assertThat(out).endsWith("limit=7" + System.lineSeparator());
         expect(1, "diff", "shop", 1);

@@ -275,7 +275,7 @@ final class QuorateCommandTest {
         try (Watcher<JobSnapshot> job = client.watchJob("reports/daily")) {
             job.await(state -> state.nextDueAt().isPresent(), WAIT_LIMIT);
 
-            assertThat(runHere("job", "pause", "reports/daily", "--because", "the printer is empty"))
+            assertThat(runHere("job", "pause", "reports/daily", "--reason", "the printer is empty"))
                     .isZero();
             assertThat(runHere("job", "list")).isZero();
             assertThat(out).contains("reports/daily  paused");
@@ -304,7 +304,7 @@ final class QuorateCommandTest {
         assertThat(runHere("breaker", "list")).isZero();
         assertThat(out).contains("payments  closed  1      0       0");
 
-        assertThat(runHere("breaker", "override", "payments", "forced-open", "--for", "5m", "--because", "fraud"))
+        assertThat(runHere("breaker", "override", "payments", "forced-open", "--for", "5m", "--reason", "fraud"))
                 .isZero();
         await().atMost(WAIT_LIMIT).until(() -> breaker.tryAcquirePermission().isEmpty());
         assertThat(runHere("breaker", "list")).isEqualTo(1);
@@ -313,7 +313,7 @@ final class QuorateCommandTest {
 
         assertThat(runHere("breaker", "clear", "payments")).isZero();
         await().atMost(WAIT_LIMIT).until(() -> breaker.tryAcquirePermission().isPresent());
-        assertThat(runHere("breaker", "override", "payments", "ajar", "--because", "x"))
+        assertThat(runHere("breaker", "override", "payments", "ajar", "--reason", "x"))
                 .isEqualTo(QuorateCommand.FAILED);
         assertThat(err).contains("write forced-open");
         assertThat(runHere("breaker", "show", "payment")).isEqualTo(QuorateCommand.FAILED);

@@ -44,7 +44,7 @@ final class WrongDatabaseTest {
             "move",
             "--cancel",
             "breaker override",
-            "a disabled --because test",
+            "a disabled --reason test",
             "config publish",
             "a b=c --dry-run");
 

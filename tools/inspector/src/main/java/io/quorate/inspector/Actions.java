@@ -1,5 +1,6 @@
 package io.quorate.inspector;
 
+import io.quorate.Admin;
 import io.quorate.Admin.Kind;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
@@ -9,6 +10,9 @@ import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Contender;
+import io.quorate.lock.DistributedLock;
+import io.quorate.lock.DistributedReadWriteLock;
+import io.quorate.lock.DistributedSemaphore;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +59,7 @@ final class Actions {
         try {
             String done = perform(action, name, reason, order);
             log.warn("An operator: {}, because: {}", done, reason);
+            stateCache.audit.forget();
             return done;
         } catch (OutcomeUnknownException | InterruptedException e) {
             log.warn(
@@ -68,20 +73,27 @@ final class Actions {
 
     private String perform(String action, String name, String reason, Map<String, String> order)
             throws InterruptedException {
+        Admin admin = quorate.admin().asOperator(operator(order), reason);
         return switch (action) {
-            case "ask" -> ask(kind(order), name, reason);
-            case "evict" -> evict(kind(order), name, number(order, "token"));
-            case "publish", "promote", "rollback" -> configs.publish(order);
-            case "withdraw" -> configs.withdraw(order);
-            case "open" -> override(name, ManualOverride.forcedOpen(reason, OVERRIDE));
-            case "disable" -> override(name, ManualOverride.disabled(reason, OVERRIDE));
-            case "clear" -> clear(name);
-            case "run" -> onJob(name, ScheduledJob::runNow, "asked for a run of " + name);
-            case "pause" -> onJob(name, job -> job.pause(reason), "paused " + name);
-            case "resume" -> onJob(name, ScheduledJob::resume, "resumed " + name);
-            case "end" -> end(name);
+            case "ask" -> ask(admin, kind(order), name, reason);
+            case "evict" -> evict(admin, kind(order), name, number(order, "token"));
+            case "publish", "promote", "rollback" -> configs.publish(admin, order);
+            case "withdraw" -> configs.withdraw(admin, order);
+            case "open" -> override(admin, name, ManualOverride.forcedOpen(reason, OVERRIDE));
+            case "disable" -> override(admin, name, ManualOverride.disabled(reason, OVERRIDE));
+            case "clear" -> clear(admin, name);
+            case "run" -> onJob(admin, name, ScheduledJob::runNow, "asked for a run of " + name);
+            case "pause" -> onJob(admin, name, job -> job.pause(reason), "paused " + name);
+            case "resume" -> onJob(admin, name, ScheduledJob::resume, "resumed " + name);
+            case "end" -> end(admin, name);
             default -> throw new IllegalArgumentException("there is no such action");
         };
+    }
+
+    /** Returns the name that the operator has typed. The inspector has no login, and its token names no person. */
+    static String operator(Map<String, String> order) {
+        String name = order.getOrDefault("operator", "").strip();
+        return name.isEmpty() ? "inspector" : name + " (inspector)";
     }
 
     private static Kind kind(Map<String, String> order) {
@@ -100,51 +112,53 @@ final class Actions {
         return value;
     }
 
-    private String ask(Kind kind, String name, String reason) throws InterruptedException {
+    private static String ask(Admin admin, Kind kind, String name, String reason) throws InterruptedException {
         int asked = switch (kind) {
-            case LOCK -> quorate.lock(name).requestRevocation(reason);
-            case READ_WRITE_LOCK -> quorate.readWriteLock(name).requestRevocation(reason);
-            case SEMAPHORE -> quorate.semaphore(name).requestRevocation(reason);
+            case LOCK -> DistributedLock.builder(name).build(admin).requestRevocation(reason);
+            case READ_WRITE_LOCK ->
+                DistributedReadWriteLock.builder(name).build(admin).requestRevocation(reason);
+            case SEMAPHORE -> DistributedSemaphore.builder(name).build(admin).requestRevocation(reason);
             default -> throw new IllegalArgumentException("the holder of this kind cannot be asked");
         };
         return "asked " + asked + " holders of " + name + " to let go";
     }
 
-    private String evict(Kind kind, String name, long token) throws InterruptedException {
+    private String evict(Admin admin, Kind kind, String name, long token) throws InterruptedException {
         Optional<Contender> found = Optional.ofNullable(
                         stateCache.queues(kind).all().get(name))
                 .stream()
                 .flatMap(queue -> queue.all().stream())
                 .filter(each -> each.token() == token)
                 .findFirst();
-        if (found.isEmpty()
-                || !quorate.context().awaitForever(() -> quorate.admin().evict(found.get()))) {
+        if (found.isEmpty() || !quorate.context().awaitForever(() -> admin.evict(found.get()))) {
             throw new IllegalArgumentException("this client has left in the meantime");
         }
         return "evicted " + found.get().owner() + " from " + name;
     }
 
-    private String override(String name, ManualOverride override) throws InterruptedException {
-        CircuitBreaker.overrideByName(quorate, name, override);
+    private static String override(Admin admin, String name, ManualOverride override) throws InterruptedException {
+        CircuitBreaker.overrideByName(admin, name, override);
         return "overrode " + name + " for " + OVERRIDE.toMinutes() + " minutes: " + override.mode();
     }
 
-    private String clear(String name) throws InterruptedException {
-        CircuitBreaker.clearOverrideByName(quorate, name);
+    private static String clear(Admin admin, String name) throws InterruptedException {
+        CircuitBreaker.clearOverrideByName(admin, name);
         return "ended the override of " + name;
     }
 
-    private String onJob(String name, JobChange change, String done) throws InterruptedException {
+    private static String onJob(Admin admin, String name, JobChange change, String done) throws InterruptedException {
         // It is not started, and so takes no part in the runs.
-        try (ScheduledJob job = quorate.scheduledJob(name, after -> Optional.empty(), run -> {})) {
+        try (ScheduledJob job = ScheduledJob.builder(name, after -> Optional.empty())
+                .task(run -> {})
+                .build(admin)) {
             change.apply(job);
         }
         return done;
     }
 
-    private String end(String session) throws InterruptedException {
+    private String end(Admin admin, String session) throws InterruptedException {
         SessionId id = new SessionId(Long.parseUnsignedLong(session, 16));
-        quorate.context().awaitForever(() -> quorate.admin().endSession(id));
+        quorate.context().awaitForever(() -> admin.endSession(id));
         stateCache.sessions.forget();
         return "ended session " + session;
     }

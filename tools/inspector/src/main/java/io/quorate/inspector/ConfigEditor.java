@@ -3,6 +3,7 @@ package io.quorate.inspector;
 import static io.quorate.inspector.Actions.number;
 import static io.quorate.inspector.Actions.required;
 
+import io.quorate.Admin;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.config.ConfigCheck;
@@ -73,11 +74,11 @@ final class ConfigEditor {
     }
 
     /** Publishes an edit, a rollback or a promotion, or begins its rollout. Returns a description without values. */
-    String publish(Map<String, String> order) throws InterruptedException {
+    String publish(Admin admin, Map<String, String> order) throws InterruptedException {
         return publishes.run(() -> {
             String name = required(order, "name");
             boolean isForced = Boolean.parseBoolean(order.get("force"));
-            ConfigUpdate update = update(order).by("inspector");
+            ConfigUpdate update = update(order).by(Actions.operator(order));
             String purpose = update.comment();
             update = update.because((purpose.isEmpty() ? "" : purpose + ": ") + required(order, "reason"));
             update = isForced ? update.force() : update;
@@ -85,10 +86,10 @@ final class ConfigEditor {
             Optional<Rollout> plan = plan(order);
             if (plan.isPresent()) {
                 requireNoHiddenValue(order, update);
-                rollouts.begin(name, update, plan.get(), options.configCheckTimeout());
+                rollouts.begin(ConfigPublisher.of(admin, name), update, plan.get(), options.configCheckTimeout());
                 return "began a rollout of " + name + " in the steps " + required(order, "steps") + remark;
             }
-            Publication done = publisher(order).publish(update);
+            Publication done = ConfigPublisher.of(admin, name).publish(update);
             boolean isCanary =
                     order.containsKey("percent") || !names(order, "instance:").isEmpty();
             return "published " + (isCanary ? "canary " : "revision ") + done.revision() + " of " + name + remark;
@@ -96,8 +97,8 @@ final class ConfigEditor {
     }
 
     /** Withdraws the canary or the rollout that the operator has seen, and returns a description. */
-    String withdraw(Map<String, String> order) throws InterruptedException {
-        ConfigPublisher publisher = publisher(order);
+    String withdraw(Admin admin, Map<String, String> order) throws InterruptedException {
+        ConfigPublisher publisher = ConfigPublisher.of(admin, required(order, "name"));
         long revision = number(order, "revision");
         if (publisher
                         .status()

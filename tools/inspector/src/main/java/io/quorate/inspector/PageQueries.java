@@ -41,8 +41,8 @@ final class PageQueries {
         add(answer, section, search, parameters);
         Map<String, Object> matches = new LinkedHashMap<>();
         sections.forEach((name, each) -> {
-            // Sessions are expensive to list.
-            if (each == section || !name.equals("SESSIONS")) {
+            // Sessions and audit records are expensive to list.
+            if (each == section || !List.of("SESSIONS", "AUDIT").contains(name)) {
                 matches.put(name, count(each, search));
             }
         });

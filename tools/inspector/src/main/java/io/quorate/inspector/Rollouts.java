@@ -2,6 +2,7 @@ package io.quorate.inspector;
 
 import io.quorate.Quorate;
 import io.quorate.TimeoutExceededException;
+import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Rollout;
@@ -48,8 +49,9 @@ final class Rollouts implements AutoCloseable {
      *
      * @throws IllegalStateException if too many rollouts are running
      */
-    void begin(String name, ConfigUpdate update, Rollout plan, Duration checkTimeout) throws InterruptedException {
-        Run run = start(name, update, plan);
+    void begin(ConfigPublisher publisher, ConfigUpdate update, Rollout plan, Duration checkTimeout)
+            throws InterruptedException {
+        Run run = start(publisher, update, plan);
         Duration timeout =
                 Durations.capped(quorate.context().operationTimeout()).plus(checkTimeout);
         try {
@@ -67,7 +69,7 @@ final class Rollouts implements AutoCloseable {
         run.result.whenComplete(run::end);
     }
 
-    private synchronized Run start(String name, ConfigUpdate update, Rollout plan) {
+    private synchronized Run start(ConfigPublisher publisher, ConfigUpdate update, Rollout plan) {
         if (closed) {
             throw new IllegalStateException("the inspector is closed");
         }
@@ -78,7 +80,7 @@ final class Rollouts implements AutoCloseable {
                     .orElseThrow(() ->
                             new IllegalStateException(MAX_ROLLOUTS + " rollouts are running; wait, or withdraw one")));
         }
-        Run run = new Run(name, update, plan);
+        Run run = new Run(publisher, update, plan);
         runs.add(run);
         return run;
     }
@@ -110,7 +112,7 @@ final class Rollouts implements AutoCloseable {
     }
 
     /** One rollout. */
-    final class Run {
+    static final class Run {
 
         private final String name;
         private final String comment;
@@ -129,10 +131,10 @@ final class Rollouts implements AutoCloseable {
 
         private record Withdrawal(long revision, String reason) {}
 
-        private Run(String name, ConfigUpdate update, Rollout plan) {
-            this.name = name;
+        private Run(ConfigPublisher publisher, ConfigUpdate update, Rollout plan) {
+            this.name = publisher.name();
             this.comment = update.comment();
-            this.result = quorate.configPublisher(name).rollOutAsync(update, plan.onProgress(this::onProgress));
+            this.result = publisher.rollOutAsync(update, plan.onProgress(this::onProgress));
             result.whenComplete((published, failure) -> {
                 if (failure == null) {
                     begun.complete(true);

@@ -47,6 +47,7 @@ final class Sections {
         sections.put(Kind.CONFIG.name(), new Configs(stateCache));
         sections.put("MEMBERS", new Members(stateCache));
         sections.put("SESSIONS", new Sessions(stateCache));
+        sections.put("AUDIT", new AuditSection(stateCache.audit));
         return sections;
     }
 

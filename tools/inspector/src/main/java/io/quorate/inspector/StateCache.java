@@ -1,6 +1,7 @@
 package io.quorate.inspector;
 
 import io.quorate.Admin.Kind;
+import io.quorate.AuditRecord;
 import io.quorate.Quorate;
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.config.ConfigPublisher;
@@ -45,6 +46,7 @@ final class StateCache implements AutoCloseable {
     final OnDemandWatch<ConfigPublisher.Overview> configs;
     final OnDemandWatch<List<Instance>> configInstances;
     final CachedQuery<BackendView> members;
+    final CachedQuery<List<AuditRecord>> audit;
 
     /** To list the sessions, the backend reads all entries. */
     final CachedQuery<List<OpenSession>> sessions;
@@ -75,6 +77,7 @@ final class StateCache implements AutoCloseable {
         configInstances = new OnDemandWatch<>(quorate.admin()::watchConfigInstances);
         members = new CachedQuery<>(quorate.admin()::describe, Duration.ofSeconds(2));
         sessions = new CachedQuery<>(quorate.admin()::sessions, Duration.ofSeconds(10));
+        audit = new CachedQuery<>(quorate.admin()::auditLog, Duration.ofSeconds(5));
         watchers = new ArrayList<>(
                 List.of(breakers, jobs, groups, services, taskQueues, shards, configs, configInstances));
         watchers.addAll(queues.values());

@@ -96,7 +96,7 @@ const samples = (section, name) => (history.get(section + name) || {}).samples;
 function Table({ here, answer }) {
   const section = SECTIONS[here.section];
   if (answer.rows.length === 0) {
-    return html`<p class="empty">${here.search ? 'No name contains “' + here.search + '”.' : 'Nothing is in use here at the moment.'}</p>`;
+    return html`<p class="empty">${here.search ? 'No name contains “' + here.search + '”.' : section.empty || 'Nothing is in use here at the moment.'}</p>`;
   }
   const kind = (i) => ((section.optional || []).includes(i) ? 'optional' : '');
   return html`
@@ -157,7 +157,7 @@ async function act(event) {
   const { title, text, ...order } = state.dialog;
   const form = new FormData(event.target);
   try {
-    state.said = (await post('api/act', { ...order, confirmed: form.get('confirmed'), reason: form.get('reason') })).done;
+    state.said = (await post('api/act', { ...order, confirmed: form.get('confirmed'), reason: form.get('reason'), operator: form.get('operator') })).done;
     close();
   } catch (e) {
     state.said = e.message;
@@ -177,7 +177,8 @@ function Dialog() {
     <form onSubmit=${act}>
       <h2>${dialog.title}</h2>
       <p>${dialog.text}</p>
-      <label>Reason, for the log <input name="reason" required maxlength="200" autocomplete="off" /></label>
+      <label>Your name <input name="operator" maxlength="60" autocomplete="username" /></label>
+      <label>Reason, for the audit log <input name="reason" required maxlength="200" autocomplete="off" /></label>
       <label><span>Type <code>${dialog.name}</code> to confirm</span> <input name="confirmed" required autocomplete="off" /></label>
       ${state.dialog && state.said && html`<p class="reason">${state.said}</p>`}
       <footer><button type="button" onClick=${close}>Cancel</button><button class="danger">${dialog.title}</button></footer>

@@ -252,7 +252,7 @@ function Answers({ check, obstacle }) {
  */
 export class ConfigDialog extends Component {
   dialog = createRef();
-  state = { target: 'all', instances: [], percent: '10', steps: '1,25%', bake: '1m', reason: '', confirmed: '' };
+  state = { target: 'all', instances: [], percent: '10', steps: '1,25%', bake: '1m', operator: '', reason: '', confirmed: '' };
 
   componentDidMount() {
     this.dialog.current.showModal();
@@ -300,8 +300,8 @@ export class ConfigDialog extends Component {
 
   publish = (event) => {
     event.preventDefault();
-    const { reason, confirmed, force } = this.state;
-    this.request(async () => this.props.onClose((await post('api/act', { ...this.order(), reason, confirmed, force })).done));
+    const { operator, reason, confirmed, force } = this.state;
+    this.request(async () => this.props.onClose((await post('api/act', { ...this.order(), operator, reason, confirmed, force })).done));
   };
 
   /** The escape key must not discard edits. */
@@ -329,6 +329,7 @@ export class ConfigDialog extends Component {
             : html`<${Values} rows=${rows} base=${base} revision=${revision} />`}
           ${omitted(state.omitted)}
           ${action && html`<${Target} ...${state} action=${action} watchers=${item.watchers} onChange=${this.change} />
+            <label>Your name <input ...${field('operator')} required=${false} maxlength="60" /></label>
             <div class="pair"><label>Reason, for the history <input ...${field('reason')} maxlength="200" /></label>
               <label><span>Type <code>${item.name}</code> to confirm</span> <input ...${field('confirmed')} /></label></div>`}
         </fieldset>`}

@@ -116,6 +116,15 @@ function SessionRow({ row }) {
     <td class="last number">${plural(row.entries, 'entry', 'entries')}</td>`;
 }
 
+function AuditRow({ row }) {
+  return html`
+    <td class="number"><span title=${time(row.at)}>${since(row.at)} ago</span></td>
+    <td>${row.statedOperator || soft(row.statedClient)}</td>
+    <td class="name">${row.action}</td>
+    <td>${row.target}</td>
+    <td class="last optional">${row.reason || soft('–')}</td>`;
+}
+
 // ---- details: act opens the dialog of an action, and is missing if actions are switched off
 
 function Contender({ each, place, section, name, act }) {
@@ -259,6 +268,14 @@ function SessionDetails({ item, act }) {
     <ul class="plain">${item.keys.map((key) => html`<li key=${key}><code>${key}</code></li>`)}</ul>`;
 }
 
+function AuditDetails({ item }) {
+  const facts = {
+    Action: item.action, Target: item.target, Replaced: item.replaced, Reason: item.reason,
+    'Operator, as stated': item.statedOperator, 'Client, as stated': item.statedClient, 'Time of the backend': time(item.at),
+  };
+  return Object.entries(facts).map(([label, text]) => html`<h3>${label}</h3><p>${text || soft('–')}</p>`);
+}
+
 // ---- the sections, in the order in which questions come up at night
 
 const waiting = { label: 'Clients that wait', value: (row) => row.waiting, text: number, tone: 'busy' };
@@ -326,6 +343,11 @@ export const SECTIONS = {
     title: 'Sessions', about: 'Which clients are connected, and what they own',
     heads: ['Client', 'Session', 'Timeout', 'Owns'], Row: SessionRow, Details: SessionDetails,
     icon: 'M6.2 9.8l3.6-3.6M7.3 4.7l1.5-1.5a2.8 2.8 0 0 1 4 4l-1.5 1.5M8.7 11.3l-1.5 1.5a2.8 2.8 0 0 1-4-4l1.5-1.5',
+  },
+  AUDIT: {
+    title: 'Audit log', about: 'Names are stated, not proven. Each client with write access can forge or delete records.',
+    heads: ['When', 'Stated name', 'Action', 'Target', 'Reason'], optional: [4], Row: AuditRow, Details: AuditDetails,
+    empty: 'No action is recorded in this namespace.', icon: 'M3.5 2h9v12h-9zM6 5.5h4M6 8h4M6 10.5h2',
   },
 };
 
