@@ -29,13 +29,30 @@ final class ChangeRequests {
         CompletableFuture<MemberChange> prepare(MemberList present);
     }
 
+    /** Writes the audit record of a change that the ensemble has committed. It must not block. */
+    interface Recorder {
+        CompletableFuture<?> record(MemberChange change, MemberList before);
+    }
+
     /**
      * A requested change.
      *
      * @param log gets the request and its result
      * @param text says which process was asked, by whom and for what
      */
-    record Request(Logger log, String text, Preparation preparation) {
+    record Request(
+            Logger log,
+            String text,
+            Preparation preparation,
+            @Nullable Recorder recorder) {
+
+        Request(Logger log, String text, Preparation preparation) {
+            this(log, text, preparation, null);
+        }
+
+        Request recordedBy(Recorder audit) {
+            return new Request(log, text, preparation, audit);
+        }
 
         /** Returns a request that needs no preparation. */
         static Request of(Logger log, String text, MemberChange change) {
@@ -55,6 +72,15 @@ final class ChangeRequests {
         /** Whether the committed list has the new member, which does not vote yet. */
         boolean begun;
 
+        /** The members when the leader was last asked; {@code null} if there is nothing left to record. */
+        @Nullable
+        MemberList before;
+
+        CompletableFuture<?> recorded = CompletableFuture.completedFuture(true);
+
+        /** How many more ticks a complete change waits for its audit record. */
+        int recordTicks = RECORD_TIMEOUT_TICKS;
+
         /** The number of ticks until the leader is asked again. */
         int ticks;
 
@@ -66,6 +92,8 @@ final class ChangeRequests {
             this.eventLoop = eventLoop;
         }
     }
+
+    private static final int RECORD_TIMEOUT_TICKS = 20 * Host.TICKS_PER_ELECTION;
 
     private final Queue<Pending> all = new ConcurrentLinkedQueue<>();
 
@@ -112,7 +140,16 @@ final class ChangeRequests {
     }
 
     private void ask(Member member, Pending request, MemberChange change) {
+        if (change.isBegunIn(member.members())) {
+            record(request, change);
+        }
         if (change.isCompleteIn(member.members())) {
+            if (!request.recorded.isDone() && request.recordTicks-- > 0) {
+                return;
+            }
+            if (!request.recorded.isDone() || request.recorded.isCompletedExceptionally()) {
+                request.asked.log().warn("{}: the audit log may lack this change", request.asked.text());
+            }
             request.asked.log().info("{}: done", request.asked.text());
             end(request, () -> request.done.complete(null));
         } else if (change.isBegunIn(member.members())) {
@@ -122,7 +159,18 @@ final class ChangeRequests {
             fail(request, "member " + change.member() + " was removed or moved before it could vote");
         } else if (request.ticks-- <= 0) {
             request.ticks = Host.TICKS_PER_ELECTION;
+            request.before = member.members();
             member.requireServing().changeMembers(change, reason -> fail(request, reason));
+        }
+    }
+
+    private static void record(Pending request, MemberChange change) {
+        MemberList before = request.before;
+        Recorder recorder = request.asked.recorder();
+        request.before = null;
+        if (before != null && recorder != null) {
+            request.recorded = CompletableFuture.completedFuture(before)
+                    .thenComposeAsync(old -> recorder.record(change, old), request.eventLoop);
         }
     }
 

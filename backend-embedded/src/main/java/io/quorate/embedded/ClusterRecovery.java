@@ -114,13 +114,20 @@ public final class ClusterRecovery implements AutoCloseable {
      * @throws IllegalStateException if the clock cannot be right, or this method was called before
      */
     public long complete() {
+        return complete("", "");
+    }
+
+    /** Like {@link #complete()}, with an operator's name and reason for the audit log of the root namespace. */
+    public long complete(String operator, String reason) {
         if (isUsed) {
             throw new IllegalStateException("this recovery is over; open the directory again");
         }
         long index = firstIndexAt(clock.instant());
         isUsed = true;
         try {
-            survivor.continueAt(index);
+            survivor.continueAt(
+                    index,
+                    MemberAudit.ofRecovery(new MemberAudit.Operator(operator, reason), member(), revision(), index));
             return index;
         } catch (IOException | StorageException e) {
             throw DataDirectoryException.translate(e);

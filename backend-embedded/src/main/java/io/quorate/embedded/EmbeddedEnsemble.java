@@ -58,6 +58,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     private final EnsembleOptions config;
     private final EnsembleStatus status;
     private final Host host;
+    private final MemberAudit audit = new MemberAudit(() -> host().newClient());
     /** Held while the members change, because each change chooses an id or stops a member. */
     private final ReentrantLock changing = new ReentrantLock();
 
@@ -383,7 +384,9 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         MemberChange wanted = new MemberChange(kind, id, "", "");
         String text = "the ensemble is asked to " + wanted.describe() + " by " + Requester.ofThisThread();
         CompletableFuture<Void> change = status.changes.add(
-                ChangeRequests.Request.of(log, text, wanted), host.newEventLoop("changes of the members"));
+                ChangeRequests.Request.of(log, text, wanted)
+                        .recordedBy(audit.recorder(MemberAudit.Operator.NONE, Requester.ofThisThread())),
+                host.newEventLoop("changes of the members"));
         EnsembleChanges.await(
                 change, timeout, () -> "the change of member " + id + " is not complete yet: " + status());
     }

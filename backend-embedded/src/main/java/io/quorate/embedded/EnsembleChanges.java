@@ -27,7 +27,14 @@ record EnsembleChanges(
         PeerTrust trust,
         MemberSupervisor membership,
         Supplier<TcpNetwork> network,
-        Supplier<ClosableEventLoop> eventLoops) {
+        Supplier<ClosableEventLoop> eventLoops,
+        MemberAudit audit,
+        MemberAudit.Operator operator) {
+
+    /** Returns the same changes for a named operator. */
+    EnsembleChanges by(MemberAudit.Operator named) {
+        return new EnsembleChanges(log, config, trust, membership, network, eventLoops, audit, named);
+    }
 
     /**
      * Adds a member, or changes the address of a present one.
@@ -40,8 +47,9 @@ record EnsembleChanges(
                 || membership.known().members().members().containsKey(id);
         MemberChange wanted =
                 new MemberChange(kind, id, address.isEmpty() && isKnown ? "" : checked(id, address), identity);
-        ChangeRequests.Request request =
-                new ChangeRequests.Request(log, text(wanted, requester), present -> prepare(wanted, present));
+        ChangeRequests.Request request = new ChangeRequests.Request(
+                        log, text(wanted, requester), present -> prepare(wanted, present))
+                .recordedBy(audit.recorder(operator, requester));
         return membership.changes.add(request, eventLoops.get());
     }
 
@@ -121,7 +129,9 @@ record EnsembleChanges(
         }
         MemberChange change = new MemberChange(MemberChange.Kind.REMOVE, id, "", "");
         return membership.changes.add(
-                ChangeRequests.Request.of(log, text(change, requester), change), eventLoops.get());
+                ChangeRequests.Request.of(log, text(change, requester), change)
+                        .recordedBy(audit.recorder(operator, requester)),
+                eventLoops.get());
     }
 
     private String text(MemberChange change, String requester) {

@@ -120,7 +120,9 @@ public final class EnsembleMember implements AutoCloseable {
                 trust,
                 supervisor,
                 this::network,
-                () -> host.newEventLoop("changes of member " + id));
+                () -> host.newEventLoop("changes of member " + id),
+                new MemberAudit(host::newClient),
+                MemberAudit.Operator.NONE);
         this.network = networks.apply(new TcpSettings(
                 cluster,
                 id,

@@ -36,7 +36,9 @@ record MemberCommands(MemberOptions config, MemberSupervisor supervisor, Ensembl
                 return "member " + member
                         + " is not on the ensemble's list of members: use the configuration of one that is";
             }
-            change(command.split(" ", WORDS), caller);
+            // The operator's name and reason may follow, each on its own line.
+            String[] lines = (command + "\n\n").split("\n", -1);
+            change(changes.by(new MemberAudit.Operator(lines[1], lines[2])), lines[0].split(" ", WORDS), caller);
             return "";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -63,7 +65,7 @@ record MemberCommands(MemberOptions config, MemberSupervisor supervisor, Ensembl
         return "";
     }
 
-    private void change(String[] words, String caller) throws InterruptedException {
+    private static void change(EnsembleChanges changes, String[] words, String caller) throws InterruptedException {
         if (words.length < WORDS - 1) {
             throw unknown(words[0]);
         }

@@ -29,10 +29,16 @@ import java.util.TreeSet;
  */
 public final class RemoteMember {
 
+    private static final int MAX_TEXT = 256;
+
     private final MemberOptions config;
 
-    private RemoteMember(MemberOptions config) {
+    /** The lines that follow the command of a change. */
+    private final String operator;
+
+    private RemoteMember(MemberOptions config, String operator) {
         this.config = config;
+        this.operator = operator;
     }
 
     /**
@@ -40,7 +46,12 @@ public final class RemoteMember {
      * before the first call.
      */
     public static RemoteMember of(MemberOptions config) {
-        return new RemoteMember(config);
+        return new RemoteMember(config, "");
+    }
+
+    /** Returns a remote control whose changes the audit log of the root namespace records with this name and reason. */
+    public RemoteMember asOperator(String name, String reason) {
+        return new RemoteMember(config, "\n" + printable(name, MAX_TEXT) + "\n" + printable(reason, MAX_TEXT));
     }
 
     /**
@@ -94,7 +105,7 @@ public final class RemoteMember {
     }
 
     private void change(String command, int except, Duration timeout) {
-        String refusal = ask(command, except, timeout);
+        String refusal = ask(command + operator, except, timeout);
         if (!refusal.isEmpty()) {
             throw new IllegalStateException(refusal);
         }

@@ -14,6 +14,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "io.quorate",
             "io.quorate.spi..",
             "io.quorate.backup",
+            "io.quorate.recipe",
             "io.quorate.internal",
             "io.quorate.embedded..",
             "javax.crypto..",
@@ -106,6 +107,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     @Test
     void engineKnowsNoRecipe() {
         // A member takes its backups as a client.
-        check(ArchitectureRules.backendsKnowNoRecipe("io.quorate.embedded..", "io.quorate.embedded.ScheduledBackups"));
+        check(ArchitectureRules.backendsKnowNoRecipe(
+                "io.quorate.embedded..", "io.quorate.embedded.ScheduledBackups", "io.quorate.embedded.MemberAudit"));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.embedded.member;
 
+import io.quorate.Op;
 import io.quorate.embedded.log.CorruptStorageException;
 import io.quorate.embedded.log.DataDirLostException;
 import io.quorate.embedded.log.EnsembleMismatchException;
@@ -159,9 +160,9 @@ public final class Survivor implements Closeable {
      *
      * @param index the first index of the new cluster, larger than {@link #highestRevision}
      */
-    public void continueAt(long index) throws IOException {
+    public void continueAt(long index, Op.Create auditRecord) throws IOException {
         Roster roster = new Roster(members(), Map.of(), state.roster().format());
-        StateMachine first = new RecoveredState(state).continueAt(index, wallMillis.getAsLong(), roster);
+        StateMachine first = new RecoveredState(state).continueAt(index, wallMillis.getAsLong(), roster, auditRecord);
         try (MemberStorage storage = storage(id, false)) {
             long epoch = Math.max(end.epoch(), storage.meta().acceptedEpoch()) + 1;
             SnapshotInfo info = new SnapshotInfo(new LogPoint(epoch, index, first.digest()), first.digest());

@@ -3,11 +3,14 @@ package io.quorate.embedded.tree;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
+import io.quorate.Key;
+import io.quorate.Op;
 import io.quorate.embedded.zab.Roster;
 import io.quorate.spi.Generation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the state of a survivor into the first one of a new cluster, at a much larger index and without sessions.
@@ -55,7 +58,7 @@ public final class RecoveredState {
      *
      * @param index larger than {@link #highestRevision}
      */
-    public StateMachine continueAt(long index, long nowMillis, Roster roster) {
+    public StateMachine continueAt(long index, long nowMillis, Roster roster, Op.Create auditRecord) {
         long last = state.appliedIndex();
         for (SessionRecord session : state.sessions.all()) {
             session.ephemerals.forEach(node -> tree.delete(last, node.path()));
@@ -73,9 +76,20 @@ public final class RecoveredState {
         shift(tree.root, 0);
         // A second recovery must not count the time before this one again.
         tree.update(index, nowMillis, new NodeChange.Updated(Paths.ROOT, tree.root.data()));
+        create(auditRecord.key(), auditRecord.value(), index, nowMillis);
         StateMachine continued = new StateMachine(index, tree, new SessionTable(), roster);
         continued.checkInvariants();
         return continued;
+    }
+
+    /** Creates a missing node with its parents. */
+    private void create(Key key, @Nullable Bytes value, long index, long nowMillis) {
+        if (tree.find(key.toString()) == null) {
+            create(key.parent().orElseThrow(), null, index, nowMillis);
+            byte[] data = value == null ? null : value.toByteArray();
+            tree.create(
+                    index, nowMillis, new NodeChange.Created(key.toString(), data, NodeKind.PERSISTENT, 0, true), 0);
+        }
     }
 
     private void shift(Znode node, long offset) {

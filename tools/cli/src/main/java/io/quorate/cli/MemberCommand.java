@@ -53,7 +53,8 @@ final class MemberCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        RemoteMember ensemble = RemoteMember.of(config.load(parent.environment()));
+        RemoteMember ensemble = RemoteMember.of(config.load(parent.environment()))
+                .asOperator(parent.operator().name(), parent.operator().reason());
         try {
             switch (action) {
                 case "add" -> ensemble.addMember(id, address, wait);

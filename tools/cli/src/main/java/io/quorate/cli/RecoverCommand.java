@@ -66,7 +66,10 @@ final class RecoverCommand implements Callable<Integer> {
                     return QuorateCommand.FAILED;
                 }
                 waitForOldSessions();
-                found.put("tokensAbove", recovery.complete());
+                found.put(
+                        "tokensAbove",
+                        recovery.complete(
+                                parent.operator().name(), parent.operator().reason()));
                 dialog.say(nextSteps(recovery));
             }
             parent.output().item(found);

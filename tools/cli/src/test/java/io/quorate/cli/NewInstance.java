@@ -121,6 +121,9 @@ final class NewInstance {
         CircuitBreaker bank = client.circuitBreaker("bank");
         until(() -> bank.view().override().isPresent());
         assertThat(bank.view().override().orElseThrow().reason()).isEqualTo("maintenance");
+        assertThat(client.admin().auditLog().join())
+                .anyMatch(record -> record.action().equals("breaker override")
+                        && record.reason().equals("maintenance"));
         assertThat(bank.tryAcquirePermission()).isEmpty();
     }
 

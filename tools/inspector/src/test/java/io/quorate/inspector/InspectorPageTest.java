@@ -200,10 +200,18 @@ final class InspectorPageTest {
         show("section=LOCK&item=orders");
         await().atMost(WAIT_LIMIT).until(() -> !browser.findElements(evict).isEmpty());
         browser.findElement(evict).click();
+        browser.findElement(By.name("operator")).sendKeys("<b>ana");
         browser.findElement(By.name("reason")).sendKeys("it hangs");
         browser.findElement(By.name("confirmed")).sendKeys("orders\n");
 
         await().atMost(WAIT_LIMIT).until(() -> !lease.isHeld());
+
+        show("section=AUDIT");
+        await().atMost(WAIT_LIMIT).until(() -> text().contains("<b>ana (inspector)"));
+        browser.findElement(By.cssSelector("tbody tr")).click();
+        await().atMost(WAIT_LIMIT).until(() -> text().contains("shop-1 with token " + lease.token()));
+        assertThat(text()).contains("it hangs", "stated, not proven");
+        look("audit", 1280, 720, "light");
     }
 
     @Test
