@@ -312,6 +312,7 @@ final class BreakerEntries {
                 shared.circuitState().state(),
                 shared.circuitState().epoch(),
                 Optional.ofNullable(shared.override()),
+                shared.overrideEndsAt(),
                 all));
     }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 final class BreakerProjection implements Projection<BreakerSnapshot> {
 
     private static final BreakerSnapshot NOTHING =
-            new BreakerSnapshot(CircuitBreaker.State.CLOSED, 0, Optional.empty(), List.of());
+            new BreakerSnapshot(CircuitBreaker.State.CLOSED, 0, Optional.empty(), Optional.empty(), List.of());
 
     private final Key root;
     private BreakerEntries entries;

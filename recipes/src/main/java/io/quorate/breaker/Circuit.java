@@ -447,6 +447,10 @@ final class Circuit {
         return pause;
     }
 
+    boolean isOpenAlone() {
+        return !local.circuitState().isClosed();
+    }
+
     /** Returns the most probes that this instance would make in a round of its own. */
     int probes() {
         return pace.isRare() || testsAbandonedState ? 1 : options.permittedNumberOfCallsInHalfOpenState();

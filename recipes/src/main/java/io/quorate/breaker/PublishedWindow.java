@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param calls the calls within the sliding window
  * @param pause the {@linkplain CallPace#pause time between its calls}
  * @param instance the owner name of the client
+ * @param isOpenAlone whether its local circuit is not closed; for display
  */
-record PublishedWindow(long epoch, RecentCalls calls, int pause, String instance) {
+record PublishedWindow(long epoch, RecentCalls calls, int pause, String instance, boolean isOpenAlone) {
 
     private static final String HEADING = "quorate breaker window 1";
 
@@ -25,20 +26,20 @@ record PublishedWindow(long epoch, RecentCalls calls, int pause, String instance
 
     Bytes encode() {
         CallCounts counts = calls.counts();
-        return new Fields()
+        Fields fields = new Fields()
                 .put("epoch", epoch)
                 .put("calls", counts.calls())
                 .put("failures", counts.failures())
                 .put("slow", counts.slow())
                 .put("streak", calls.streak())
                 .put("pauseSeconds", pause)
-                .put("owner", instance)
-                .format(HEADING);
+                .put("owner", instance);
+        return (isOpenAlone ? fields.put("alone", "open") : fields).format(HEADING);
     }
 
     /** Returns the window as users see it. */
     BreakerSnapshot.Window view() {
-        return new BreakerSnapshot.Window(instance, epoch, calls.counts());
+        return new BreakerSnapshot.Window(instance, epoch, calls.counts(), isOpenAlone);
     }
 
     /** Returns the calls that count in an epoch. */
@@ -58,7 +59,8 @@ record PublishedWindow(long epoch, RecentCalls calls, int pause, String instance
                                         fields.number("calls"), fields.number("failures"), fields.number("slow")),
                                 fields.number("streak")),
                         (int) Math.max(1, Math.min(CallPace.INACTIVE, fields.number("pauseSeconds"))),
-                        fields.get("owner")));
+                        fields.get("owner"),
+                        fields.find("alone").isPresent()));
     }
 
     private static boolean isValid(Fields fields) {

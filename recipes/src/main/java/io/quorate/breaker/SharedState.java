@@ -5,6 +5,8 @@ import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.internal.Durations;
 import io.quorate.recipe.Fields;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,11 @@ record SharedState(
     /** Returns the age of the override by the wall clock, or zero if that clock is behind. */
     Duration overrideAge(long wallMillis) {
         return Durations.capped(Duration.ofMillis(Math.max(0, wallMillis - overriddenAtMillis)));
+    }
+
+    Optional<Instant> overrideEndsAt() {
+        return Optional.ofNullable(override)
+                .map(present -> Instant.ofEpochMilli(overriddenAtMillis).plus(present.timeToLive()));
     }
 
     SharedState withoutOverride() {

@@ -151,8 +151,9 @@ final class StateSync {
         isWindowDue = false;
         String owner = session.options().ownerName();
         PublishedWindow window = state.isClosed() || known == null
-                ? new PublishedWindow(state.epoch(), circuit.recentCalls(), circuit.pause(), owner)
-                : new PublishedWindow(known.epoch(), known.calls(), circuit.pause(), owner);
+                ? new PublishedWindow(
+                        state.epoch(), circuit.recentCalls(), circuit.pause(), owner, circuit.isOpenAlone())
+                : new PublishedWindow(known.epoch(), known.calls(), circuit.pause(), owner, known.isOpenAlone());
         if (known == null) {
             boolean isUrgent = !state.isClosed()
                     || OpeningDecision.mayVote(window.calls(), circuit.options())
@@ -165,6 +166,7 @@ final class StateSync {
         boolean isCurrent = window.equals(known)
                 || (state.isClosed()
                         && known.epoch() == window.epoch()
+                        && known.isOpenAlone() == window.isOpenAlone()
                         && known.calls().equals(window.calls()));
         // A write also shows that this instance lives beside a newer one with its name.
         return !isCurrent || entries.seemsReplaced(windowKey)

@@ -189,6 +189,11 @@ public interface TaskQueue {
             consumer = consumer.map(owner -> printable(owner));
         }
 
+        /** Returns the id, which stays the same when the task changes. A {@link TaskQueueSnapshot} shows it, too. */
+        public String id() {
+            return StoredTask.idOf(key);
+        }
+
         @Override
         public String toString() {
             return Printable.describe(this);

@@ -16,7 +16,7 @@
  * sent.
  *
  * <p>This package knows no recipe and no backend. It is for authors, except for the stable types that applications use:
- * {@code Backend}, {@code Backends}, {@code BackendView}, {@code OpenSession}, {@code SessionEvent} and
+ * {@code Backend}, {@code Backends}, {@code BackendView}, {@code OpenSession}, {@code Place}, {@code SessionEvent} and
  * {@code SessionState}.
  */
 @ForAuthors

@@ -28,9 +28,9 @@ final class BreakerProjectionTest {
 
     private static final String STATE = "/breakers/shop~/payments/state";
     private static final PublishedWindow ANA =
-            new PublishedWindow(4, new RecentCalls(new CallCounts(9, 5, 1), 2), 1, "ana\n");
+            new PublishedWindow(4, new RecentCalls(new CallCounts(9, 5, 1), 2), 1, "ana\n", false);
     private static final PublishedWindow BEN =
-            new PublishedWindow(3, new RecentCalls(new CallCounts(2, 0, 0), 0), 8, "ben");
+            new PublishedWindow(3, new RecentCalls(new CallCounts(2, 0, 0), 0), 8, "ben", false);
 
     private final Projection<SortedMap<String, BreakerSnapshot>> projection =
             Projection.byName(CircuitBreaker.ROOT, BreakerProjection::new);
@@ -52,9 +52,10 @@ final class BreakerProjectionTest {
                         State.CLOSED,
                         0,
                         Optional.empty(),
+                        Optional.empty(),
                         List.of(
-                                new Window("ana\\u000a", 4, new CallCounts(9, 5, 1)),
-                                new Window("ben", 3, new CallCounts(2, 0, 0)))));
+                                new Window("ana\\u000a", 4, new CallCounts(9, 5, 1), false),
+                                new Window("ben", 3, new CallCounts(2, 0, 0), false))));
 
         assertThat(apply(false, new Change.Removed(Key.of("/breakers/mail/windows/0x1"))))
                 .containsOnlyKeys("shop/payments");
@@ -67,7 +68,14 @@ final class BreakerProjectionTest {
         SharedState open = new SharedState(new CircuitState(State.OPEN, 7, 1), 1, override, 0);
 
         assertThat(apply(true, put(STATE, open.encode())))
-                .containsEntry("shop/payments", new BreakerSnapshot(State.OPEN, 7, Optional.of(override), List.of()));
+                .containsEntry(
+                        "shop/payments",
+                        new BreakerSnapshot(
+                                State.OPEN,
+                                7,
+                                Optional.of(override),
+                                Optional.of(Instant.ofEpochSecond(60)),
+                                List.of()));
 
         assertThat(apply(false, put(STATE, Bytes.utf8("quorate breaker 2")))).isEmpty();
         assertThat(apply(false, put("/breakers/shop~/payments/windows/0x1", ANA.encode())))

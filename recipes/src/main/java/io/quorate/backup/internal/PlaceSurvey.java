@@ -2,6 +2,7 @@ package io.quorate.backup.internal;
 
 import io.quorate.Key;
 import io.quorate.SessionId;
+import io.quorate.recipe.AuditLog;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Generation;
 import io.quorate.spi.Listing;
@@ -55,6 +56,7 @@ public final class PlaceSurvey {
             "semaphores",
             "shards",
             "tasks",
+            AuditLog.ROOT.name(),
             Generation.KEY.name());
 
     private final SurveySupport tree;

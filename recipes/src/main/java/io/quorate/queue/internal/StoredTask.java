@@ -58,6 +58,11 @@ public record StoredTask(
 
     private static final String NO_CONSUMER = "-";
 
+    /** Returns the id in the key of a task. */
+    public static String idOf(Key key) {
+        return NAME.matcher(key.name()).replaceFirst("$1");
+    }
+
     /** Reads an entry; empty if it is no task, or one of a release that this one does not know. */
     public static Optional<StoredTask> read(Entry entry) {
         Matcher name = NAME.matcher(entry.key().name());

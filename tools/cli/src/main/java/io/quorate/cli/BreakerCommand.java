@@ -7,11 +7,13 @@ import io.quorate.breaker.CircuitBreaker.CallCounts;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.breaker.CircuitBreaker.ManualOverride.Mode;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -60,7 +62,9 @@ final class BreakerCommand implements Runnable {
     }
 
     private static String state(BreakerSnapshot breaker) {
-        return breaker.override().map(override -> name(override.mode())).orElseGet(() -> name(breaker.state()));
+        return breaker.overrideAt(Instant.now())
+                .map(override -> name(override.mode()))
+                .orElseGet(() -> breaker.openAlone().isEmpty() ? name(breaker.state()) : "partly-open");
     }
 
     private static String name(Enum<?> constant) {
@@ -78,17 +82,22 @@ final class BreakerCommand implements Runnable {
     @Command(description = "Shows why a breaker rejects calls: the override, or the calls of each instance.")
     int show(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            BreakerSnapshot breaker =
-                    Queues.read(quorate.admin().watchCircuitBreakers()).get(name);
+            Map<String, BreakerSnapshot> all = Queues.read(quorate.admin().watchCircuitBreakers());
+            BreakerSnapshot breaker = all.get(name);
             if (breaker == null) {
                 throw new IllegalArgumentException(
-                        "'" + name + "' has no calls and was not open lately; see quorate breaker list");
+                        "'" + name + "' has no calls and was not open lately; see quorate breaker list"
+                                + Names.hint(name, all.keySet()));
             }
             Map<String, Object> item = new LinkedHashMap<>();
             item.put("state", state(breaker));
-            breaker.override().ifPresent(override -> {
+            if (!breaker.openAlone().isEmpty()) {
+                item.put("open on", String.join(", ", breaker.openAlone()));
+            }
+            breaker.overrideAt(Instant.now()).ifPresent(override -> {
                 item.put("because", override.reason());
                 item.put("at most for", override.timeToLive());
+                item.put("until", breaker.overrideEndsAt().orElseThrow());
             });
             item.put(
                     "calls",
@@ -118,29 +127,67 @@ final class BreakerCommand implements Runnable {
                             paramLabel = "TIME",
                             defaultValue = "1h",
                             description = "How long at most. The default is ${DEFAULT-VALUE}.")
-                    Duration time)
+                    Duration time,
+            @Option(names = "--new", description = "Accepts a name that no instance has used lately.") boolean isNew)
             throws InterruptedException {
         String reason = parent.operator().requiredReason();
-        try (Quorate quorate = parent.open()) {
-            boolean isKnown =
-                    Queues.read(quorate.admin().watchCircuitBreakers()).containsKey(name);
+        try (Quorate quorate = parent.openForChange()) {
+            Map<String, BreakerSnapshot> all = Queues.read(quorate.admin().watchCircuitBreakers());
+            if (!all.containsKey(name) && !isNew) {
+                throw new IllegalArgumentException("no instance has made calls through '" + name + "' lately"
+                        + Names.hint(name, all.keySet()) + ". If the name is right, add --new");
+            }
+            parent.notices().changing("breaker", "show", name);
             CircuitBreaker.overrideByName(quorate, name, new ManualOverride(mode, reason, time));
             parent.output().line("overridden for " + Times.text(time), "overridden");
-            if (!isKnown) {
-                parent.messages()
-                        .println("quorate: no instance has made calls through '" + Output.escaped(name)
-                                + "' lately; is the name right?");
-            }
+            replaced(name, all.get(name));
             return 0;
         }
     }
 
-    @Command(description = "Ends an override. The breaker decides by itself again.")
+    @Command(
+            description =
+                    "Ends an override. The breaker decides by itself again. The exit status is 1 if there is no override.")
     int clear(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
-        try (Quorate quorate = parent.open()) {
+        try (Quorate quorate = parent.openForChange()) {
+            Map<String, BreakerSnapshot> all = Queues.read(quorate.admin().watchCircuitBreakers());
+            BreakerSnapshot before = all.get(name);
+            parent.notices().changing("breaker", "show", name);
+            // This also removes an override that has expired only by the clock of this machine.
             CircuitBreaker.clearOverrideByName(quorate, name);
+            if (before == null || before.overrideAt(Instant.now()).isEmpty()) {
+                parent.output()
+                        .line(
+                                "'" + name + "' has no override"
+                                        + (before == null ? Names.hint(name, all.keySet()) : ""),
+                                "unchanged");
+                return 1;
+            }
             parent.output().line("the override has ended", "cleared");
+            replaced(name, before);
             return 0;
         }
+    }
+
+    private void replaced(String name, @Nullable BreakerSnapshot before) {
+        Instant now = Instant.now();
+        if (before == null || before.overrideAt(now).isEmpty()) {
+            parent.notices().changed("it had no override", "breaker", "clear", name);
+            return;
+        }
+        ManualOverride former = before.override().orElseThrow();
+        String mode = name(former.mode());
+        long seconds =
+                Duration.between(now, before.overrideEndsAt().orElseThrow()).toSeconds() + 1;
+        parent.notices()
+                .changed(
+                        "it was " + mode + ": " + former.reason(),
+                        "breaker",
+                        "override",
+                        name,
+                        mode,
+                        "--new",
+                        "--for=" + seconds + "s",
+                        "--reason=" + former.reason());
     }
 }

@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -100,7 +101,7 @@ final class ConfigCommand implements Runnable {
             @Parameters(arity = "0..1", paramLabel = "KEY", description = "One key.") @Nullable String key)
             throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            Content content = published(quorate.configPublisher(name));
+            Content content = published(quorate, quorate.configPublisher(name));
             if (key == null) {
                 print(content.revision(), content.entries());
                 return 0;
@@ -118,11 +119,11 @@ final class ConfigCommand implements Runnable {
         }
     }
 
-    private static Content published(ConfigPublisher publisher) throws InterruptedException {
+    private static Content published(Quorate quorate, ConfigPublisher publisher) throws InterruptedException {
         Content content = publisher.current();
         if (content.revision() == 0 && content.entries().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "'" + publisher.name() + "' was never published; see quorate config list");
+            throw new IllegalArgumentException("'" + publisher.name() + "' was never published; see quorate config list"
+                    + Names.hint(publisher.name(), Names.ofConfigs(quorate)));
         }
         return content;
     }
@@ -154,6 +155,7 @@ final class ConfigCommand implements Runnable {
                 print(change.after().revision(), change.after().value());
                 spec.commandLine().getOut().flush();
             });
+            warnIfUnknown(quorate, name);
             new CountDownLatch(1).await();
             return 0;
         }
@@ -205,7 +207,7 @@ final class ConfigCommand implements Runnable {
         ConfigFormat format = ConfigFormat.of(file, given);
         try (Quorate quorate = parent.open()) {
             ConfigPublisher publisher = quorate.configPublisher(name);
-            Content content = revision == null ? published(publisher) : read(publisher, revision);
+            Content content = revision == null ? published(quorate, publisher) : read(publisher, revision);
             write(file, format, content.entries());
             parent.output()
                     .line(
@@ -283,10 +285,20 @@ final class ConfigCommand implements Runnable {
 
     @Command(description = "Ends the canary or the rollout. The exit status is 1 if there is none.")
     int withdraw(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
-        try (Quorate quorate = parent.open()) {
+        try (Quorate quorate = parent.openForChange()) {
+            Optional<Canary> canary = quorate.configPublisher(name).status().canary();
+            parent.notices().changing("config", "status", name);
             boolean wasRunning = quorate.configPublisher(name).withdrawCanary();
             parent.output()
                     .line(wasRunning ? "withdrew the canary" : "no canary is running", Map.of("withdrawn", wasRunning));
+            if (wasRunning) {
+                parent.notices()
+                        .changed("the canary was "
+                                + canary.map(was -> "revision " + was.revision() + " by " + was.author())
+                                        .orElse("new"));
+            } else {
+                warnIfUnknown(quorate, name);
+            }
             return wasRunning ? 0 : 1;
         } catch (OutcomeUnknownException e) {
             return ConfigSender.unknown(parent, String.valueOf(e.getMessage()));
@@ -296,10 +308,14 @@ final class ConfigCommand implements Runnable {
     @Command(description = "Deletes the configuration with its history. The exit status is 1 if there is none.")
     int delete(
             @Parameters(paramLabel = "NAME", description = NAME) String name,
-            @Option(names = "--force", description = "Deletes it even if instances are running.") boolean isForced)
-            throws InterruptedException {
-        try (Quorate quorate = parent.open()) {
-            boolean existed = quorate.configPublisher(name).delete(isForced);
+            @Option(names = "--force", description = "Deletes it even if instances are running.") boolean isForced,
+            @Mixin SavedCopy copy)
+            throws InterruptedException, IOException {
+        try (Quorate quorate = parent.openForChange()) {
+            boolean existed = saveAndDelete(quorate.configPublisher(name), isForced, copy);
+            if (!existed) {
+                warnIfUnknown(quorate, name);
+            }
             parent.output()
                     .line(
                             existed ? "deleted " + name : "there is no configuration " + name,
@@ -307,6 +323,48 @@ final class ConfigCommand implements Runnable {
             return existed ? 0 : 1;
         } catch (OutcomeUnknownException e) {
             return ConfigSender.unknown(parent, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private boolean saveAndDelete(ConfigPublisher publisher, boolean isForced, SavedCopy copy)
+            throws InterruptedException, IOException {
+        String name = publisher.name();
+        ConfigEntries entries = ConfigSender.current(publisher).entries();
+        parent.notices().changing("config", "history", name);
+        if (entries.isEmpty()) {
+            return publisher.delete(isForced);
+        }
+        String format = entries.keys().equals(Set.of(ConfigEntries.DOCUMENT)) ? "raw" : "properties";
+        byte[] content;
+        try {
+            content = ConfigFormat.parse(format).write(entries);
+        } catch (IllegalArgumentException e) {
+            if (isForced) {
+                parent.notices().say("no copy is saved, because a file " + e.getMessage());
+                return publisher.delete(true);
+            }
+            throw new IllegalArgumentException("no copy can be saved; take a backup, and add --force", e);
+        }
+        Path file = copy.write(content);
+        parent.notices().say("saved the current revision in " + file);
+        boolean existed = publisher.delete(isForced);
+        parent.notices()
+                .changed(
+                        "the copy lacks the history",
+                        "config",
+                        "apply",
+                        name,
+                        file,
+                        "--format=" + format,
+                        "--new",
+                        "--allow-empty-namespace");
+        return existed;
+    }
+
+    private void warnIfUnknown(Quorate quorate, String name) throws InterruptedException {
+        Set<String> known = Names.ofConfigs(quorate);
+        if (!known.contains(name)) {
+            parent.notices().say("'" + name + "' is not published" + Names.hint(name, known));
         }
     }
 
@@ -325,10 +383,11 @@ final class ConfigCommand implements Runnable {
     @Command(description = "Shows the latest revisions, the newest first.")
     int history(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            parent.output()
-                    .rows(quorate.configPublisher(name).history().stream()
-                            .map(ConfigCommand::row)
-                            .toList());
+            List<Revision> history = quorate.configPublisher(name).history();
+            if (history.isEmpty()) {
+                published(quorate, quorate.configPublisher(name));
+            }
+            parent.output().rows(history.stream().map(ConfigCommand::row).toList());
             return 0;
         }
     }
@@ -372,7 +431,7 @@ final class ConfigCommand implements Runnable {
             Status status = publisher.status();
             if (status.revision() == 0 && status.instances().isEmpty()) {
                 // A mistyped name must not pass a pipeline's check.
-                published(publisher);
+                published(quorate, publisher);
             }
             parent.output()
                     .rows(status.instances().stream()

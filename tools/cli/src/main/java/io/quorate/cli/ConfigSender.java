@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Sends one update of a configuration, prints the outcome, and returns it as an exit status. The answers of the
@@ -59,14 +60,18 @@ final class ConfigSender {
      */
     int send(ConfigUpdate change, OptionalLong base) throws InterruptedException {
         ConfigUpdate update = options.applyTo(change, command.operator());
-        try (Quorate quorate = command.open()) {
+        try (Quorate quorate = command.openForChange()) {
             ConfigPublisher publisher = quorate.configPublisher(name);
+            Content before = current(publisher);
+            if (before.revision() == 0 && !options.isNew()) {
+                refuseMistypedName(quorate);
+            }
             if (options.isDryRun()) {
                 return checked(publisher.check(update));
             }
-            Content before = current(publisher);
             Content from = base.isEmpty() ? before : ConfigCommand.read(publisher, base.getAsLong());
             Difference planned = new Difference(before, new Content(0, update.applyTo(from.entries())));
+            command.notices().changing("config", "history", name);
             return plan.isPresent() ? rollOut(quorate, update, planned) : published(publisher.publish(update), planned);
         } catch (ConfigRefusedException e) {
             return checked(e.check());
@@ -79,8 +84,27 @@ final class ConfigSender {
         }
     }
 
+    private void refuseMistypedName(Quorate quorate) throws InterruptedException {
+        Set<String> known = Names.ofConfigs(quorate);
+        if (Names.looksMistyped(name, known)) {
+            throw new IllegalArgumentException("'" + name + "' was never published, and no instance reads it"
+                    + Names.hint(name, known) + ". To create it, publish it with --new");
+        }
+    }
+
+    private void replaced(long revision) {
+        Notices notices = command.notices();
+        if (options.isCanary()) {
+            notices.changed("the other instances keep revision " + revision, "config", "withdraw", name);
+        } else if (revision == 0) {
+            notices.changed("this is the first revision", "config", "delete", name);
+        } else {
+            notices.changed("this replaces revision " + revision, "config", "rollback", name, revision);
+        }
+    }
+
     /** A damaged revision must not stop the update that replaces it. */
-    private static Content current(ConfigPublisher publisher) throws InterruptedException {
+    static Content current(ConfigPublisher publisher) throws InterruptedException {
         try {
             return publisher.current();
         } catch (InvalidConfigException e) {
@@ -99,12 +123,13 @@ final class ConfigSender {
         } catch (InterruptedException e) {
             // The last commit may be on its way. It cannot succeed after the end of the session.
             quorate.close();
+            command.notices().say("interrupted. To check: " + command.notices().command("config", "status", name));
             return interrupted(planned.from().revision());
         }
     }
 
     private int interrupted(long before) throws InterruptedException {
-        try (Quorate quorate = command.open()) {
+        try (Quorate quorate = command.connect()) {
             Status status = quorate.configPublisher(name).status();
             if (status.revision() != before
                     || status.canary().filter(Canary::isRollout).isPresent()) {
@@ -133,6 +158,12 @@ final class ConfigSender {
         result.putAll(changes.byKind());
         publication.check().ifPresent(check -> result.put("check", row(check)));
         publication.check().filter(check -> plan.isEmpty()).ifPresent(this::explain);
+        replaced(publication
+                .check()
+                .map(ConfigCheck::difference)
+                .orElse(planned)
+                .from()
+                .revision());
         String line = publication.revision() + ": " + changes.summary();
         return options.isCanary()
                 ? end("canary", "published canary " + line, 0)

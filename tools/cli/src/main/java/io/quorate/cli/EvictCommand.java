@@ -38,16 +38,20 @@ final class EvictCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (Quorate quorate = parent.open()) {
+        try (Quorate quorate = parent.openForChange()) {
             List<Contender> found = Queues.named(quorate, name).stream()
                     .flatMap(queue -> queue.all().stream())
                     .filter(contender -> contender.token() == token)
                     .toList();
+            parent.notices().changing("who", name);
             if (found.isEmpty() || !quorate.admin().evict(found.get(0)).join()) {
-                throw new IllegalArgumentException(
-                        "no client has token " + token + " for '" + name + "'; see quorate who");
+                throw new IllegalArgumentException("no client has token " + token + " for '" + name
+                        + "'; see quorate who" + Names.hint(name, Names.ofQueues(quorate)));
             }
             parent.output().line("evicted " + found.get(0).owner(), found.get(0).owner());
+            parent.notices()
+                    .changed("it had joined at " + found.get(0).since()
+                            + ", and may join again at the end of the queue");
             return 0;
         }
     }

@@ -14,7 +14,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 /** Shows groups and their members. */
-@Command(name = "groups", description = "Shows groups. With a name, it shows the members of one.")
+@Command(
+        name = "groups",
+        description =
+                "Shows groups. With a name, it shows the members of one, and the exit status is 1 if it has none.")
 final class GroupsCommand implements Callable<Integer> {
 
     @ParentCommand
@@ -39,10 +42,12 @@ final class GroupsCommand implements Callable<Integer> {
             } else if (all.containsKey(name)) {
                 all.get(name).members().forEach(member -> rows.add(row(member)));
             } else {
-                parent.messages().println("quorate: the group '" + Output.escaped(name) + "' has no member");
+                parent.messages()
+                        .println("quorate: the group '" + Output.escaped(name) + "' has no member"
+                                + Names.hint(name, all.keySet()));
             }
             parent.output().rows(rows);
-            return 0;
+            return name == null || all.containsKey(name) ? 0 : 1;
         }
     }
 

@@ -100,18 +100,28 @@ abstract class HoldingCommand implements Callable<Integer> {
             try (Quorate quorate = parent.open()) {
                 Optional<? extends Lease> lease = hold(quorate, name, Optional.ofNullable(wait));
                 if (lease.isEmpty()) {
+                    parent.notices().sayPlace();
                     parent.messages().println("quorate: '" + Output.escaped(name) + "' is not free");
                     return QuorateCommand.NOT_ACQUIRED;
                 }
-                return new GuardedProcess(lease.get(), grace, ignoresBackground, parent.messages())
+                int status = new GuardedProcess(lease.get(), grace, ignoresBackground, parent.messages())
                         .run(command, signals);
+                if (status == QuorateCommand.LOST) {
+                    parent.notices().sayPlace();
+                }
+                return status;
             } catch (TimeoutExceededException e) {
+                parent.notices().sayPlace();
                 parent.messages().println("quorate: " + Output.escaped(String.valueOf(e.getMessage())));
                 return QuorateCommand.NOT_ACQUIRED;
             } catch (InterruptedException e) {
                 if (!signals.isInterrupted()) {
                     throw e;
                 }
+                parent.notices().sayPlace();
+                parent.notices()
+                        .say("interrupted; the command has not started. To see the holder: "
+                                + parent.notices().command("who", name));
                 return signals.exitStatus();
             }
         }

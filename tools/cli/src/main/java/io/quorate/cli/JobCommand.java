@@ -92,7 +92,7 @@ final class JobCommand implements Runnable {
                     "Shows when a job runs next, or why it does not, the instances that take turns in running it, and its latest runs.")
     int show(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            JobSnapshot job = existing(handle(quorate, name));
+            JobSnapshot job = existing(quorate, handle(quorate, name));
             QueueView turns = Queues.read(quorate.admin().watchQueues(Kind.JOB)).getOrDefault(name, NO_INSTANCE);
             Map<String, Object> item = new LinkedHashMap<>();
             item.put("state", state(job, turns));
@@ -134,9 +134,10 @@ final class JobCommand implements Runnable {
 
     @Command(name = "run", description = "Lets one instance run the job as soon as it can, also if the job is paused.")
     int runNow(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
-        try (Quorate quorate = parent.open()) {
+        try (Quorate quorate = parent.openForChange()) {
             ScheduledJob job = handle(quorate, name);
-            existing(job);
+            existing(quorate, job);
+            parent.notices().changing("job", "show", name);
             job.runNow();
             boolean isServed =
                     Queues.read(quorate.admin().watchQueues(Kind.JOB)).containsKey(name);
@@ -146,6 +147,7 @@ final class JobCommand implements Runnable {
                                     ? "asked for a run; see quorate job show " + name
                                     : "asked for a run, which begins when an instance of the application has started",
                             "requested");
+            parent.notices().changed("the schedule stays as it is");
             return 0;
         }
     }
@@ -155,25 +157,48 @@ final class JobCommand implements Runnable {
                     "Lets no instance start a run until you resume the job. A run in progress continues. Needs --reason.")
     int pause(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         String reason = parent.operator().requiredReason();
-        try (Quorate quorate = parent.open()) {
+        try (Quorate quorate = parent.openForChange()) {
             ScheduledJob job = handle(quorate, name);
-            existing(job);
+            JobSnapshot before = existing(quorate, job);
+            parent.notices().changing("job", "show", name);
             job.pause(reason);
             parent.output().line("paused", "paused");
+            replaced(name, before);
             return 0;
         }
     }
 
-    @Command(description = "Ends a pause. The next run is that of the first due time from now on.")
+    @Command(
+            description =
+                    "Ends a pause. The next run is that of the first due time from now on. The exit status is 1 if there is no pause.")
     int resume(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
-        try (Quorate quorate = parent.open()) {
+        try (Quorate quorate = parent.openForChange()) {
             ScheduledJob job = handle(quorate, name);
-            existing(job);
+            JobSnapshot before = existing(quorate, job);
+            if (before.pause().isEmpty()) {
+                parent.output().line("the job is not paused", "unchanged");
+                return 1;
+            }
+            parent.notices().changing("job", "show", name);
             job.resume();
             Optional<Instant> next = job.view().nextDueAt();
             parent.output().line("resumed", next.<Object>map(due -> due).orElse("resumed"));
+            replaced(name, before);
             return 0;
         }
+    }
+
+    private void replaced(String name, JobSnapshot before) {
+        Notices notices = parent.notices();
+        before.pause()
+                .ifPresentOrElse(
+                        pause -> notices.changed(
+                                "it was paused by " + pause.by() + ": " + pause.reason(),
+                                "job",
+                                "pause",
+                                name,
+                                "--reason=" + pause.reason()),
+                        () -> notices.changed("it was not paused", "job", "resume", name));
     }
 
     /** Returns the job as an operator uses it: it is not started, and so takes no part in the runs. */
@@ -181,11 +206,13 @@ final class JobCommand implements Runnable {
         return quorate.scheduledJob(name, after -> Optional.empty(), run -> {});
     }
 
-    private static JobSnapshot existing(ScheduledJob job) throws InterruptedException {
+    private static JobSnapshot existing(Quorate quorate, ScheduledJob job) throws InterruptedException {
         JobSnapshot view = job.view();
         if (view.revision() == 0) {
-            throw new IllegalArgumentException(
-                    "no instance has ever started a job '" + job.name() + "'; see quorate job list");
+            throw new IllegalArgumentException("no instance has ever started a job '" + job.name()
+                    + "'; see quorate job list"
+                    + Names.hint(
+                            job.name(), Queues.read(quorate.admin().watchJobs()).keySet()));
         }
         return view;
     }

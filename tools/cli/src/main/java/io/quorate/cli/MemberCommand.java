@@ -1,8 +1,10 @@
 package io.quorate.cli;
 
 import io.quorate.embedded.RemoteMember;
+import io.quorate.spi.BackendView;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,10 +54,16 @@ final class MemberCommand implements Callable<Integer> {
     private Duration wait = Duration.ZERO;
 
     @Override
-    public Integer call() throws IOException {
-        RemoteMember ensemble = RemoteMember.of(config.load(parent.environment()))
+    public Integer call() throws IOException, InterruptedException {
+        RemoteMember ensemble = config.connect(parent)
                 .asOperator(parent.operator().name(), parent.operator().reason());
+        parent.notices().preparing();
         try {
+            Optional<BackendView.Member> before = ensemble.describe().members().stream()
+                    .filter(member -> member.name().equals("member-" + id))
+                    .findFirst();
+            parent.notices().changing("members");
+            parent.notices().say("waiting until the change is complete, for at most " + Times.text(wait));
             switch (action) {
                 case "add" -> ensemble.addMember(id, address, wait);
                 case "observe" -> ensemble.addObserver(id, address, wait);
@@ -64,11 +72,28 @@ final class MemberCommand implements Callable<Integer> {
                     throw new IllegalArgumentException(
                             "the action must be add, observe or remove, not \"" + action + "\"");
             }
+            report(before);
             return 0;
         } catch (IllegalStateException e) {
             parent.messages().println("quorate: " + Output.escaped(String.valueOf(e.getMessage())));
             parent.messages().flush();
             return QuorateCommand.FAILED;
+        }
+    }
+
+    private void report(Optional<BackendView.Member> before) {
+        Notices notices = parent.notices();
+        if (before.isPresent()) {
+            boolean voted = before.get().voter();
+            String former = before.get().address().orElse("");
+            notices.changed(
+                    "member " + id + " was " + (voted ? "a voter" : "an observer") + " at " + former,
+                    "member",
+                    voted ? "add" : "observe",
+                    id,
+                    former);
+        } else if (!action.equals("remove")) {
+            notices.changed("member " + id + " is new", "member", "remove", id);
         }
     }
 }

@@ -1,10 +1,12 @@
 package io.quorate.cli;
 
 import io.quorate.embedded.MemberOptions;
+import io.quorate.embedded.RemoteMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -25,6 +27,14 @@ final class MemberConfig {
 
     boolean isGiven(Map<String, String> environment) {
         return hasFile() || environment.keySet().stream().anyMatch(name -> name.startsWith(PREFIX));
+    }
+
+    /** Names the cluster, and returns its remote control. */
+    RemoteMember connect(QuorateCommand command) throws IOException {
+        MemberOptions options = load(command.environment());
+        command.announce(
+                "cluster " + options.cluster() + " at " + String.join(",", new TreeMap<>(options.members()).values()));
+        return RemoteMember.of(options);
     }
 
     MemberOptions load(Map<String, String> environment) throws IOException {

@@ -1,7 +1,6 @@
 package io.quorate.cli;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.RemoteMember;
 import io.quorate.spi.BackendView;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -45,7 +44,7 @@ final class MembersCommand implements Callable<Integer> {
     /** Opens no session, because the answer matters most while there is no quorum. */
     private BackendView describe() throws IOException {
         if (config.hasFile() || (!parent.hasUri() && config.isGiven(parent.environment()))) {
-            return RemoteMember.of(config.load(parent.environment())).describe();
+            return config.connect(parent).describe();
         }
         try (Quorate quorate = parent.openLazily()) {
             return quorate.admin().describe().join();

@@ -52,6 +52,13 @@ final class PublishOptions {
                     + ConfigUpdate.DEFAULT_HISTORY + ".")
     private @Nullable Integer history;
 
+    @Option(names = "--new", description = "Creates a configuration although another one has a similar name.")
+    private boolean isNew;
+
+    boolean isNew() {
+        return isNew;
+    }
+
     boolean isDryRun() {
         return isDryRun;
     }

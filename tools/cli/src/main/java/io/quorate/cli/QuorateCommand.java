@@ -7,6 +7,8 @@ import io.quorate.QuorateException;
 import io.quorate.breaker.CircuitBreaker.ManualOverride.Mode;
 import io.quorate.recipe.AuditedAction;
 import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
+import io.quorate.spi.Place;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -16,6 +18,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -51,6 +54,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
             BreakerCommand.class,
             ShardsCommand.class,
             GroupsCommand.class,
+            ServicesCommand.class,
+            TaskCommand.class,
+            SessionCommand.class,
             ConfigCommand.class,
             AuditCommand.class,
             TreeCommand.class,
@@ -85,10 +91,6 @@ public final class QuorateCommand implements Runnable {
     /** The subcommands that connect to no backend. */
     private static final Set<String> LOCAL = Set.of("serve", "recover", "log");
 
-    /** The subcommands that may create or upgrade a PostgreSQL schema. All others need existing data. */
-    private static final Set<String> CREATORS =
-            Set.of("quorate lock", "quorate lead", "quorate restore", "quorate config apply", "quorate config publish");
-
     /** Opens clients, so that tests can use a quorum in their own process. */
     @FunctionalInterface
     interface Opener {
@@ -99,6 +101,13 @@ public final class QuorateCommand implements Runnable {
     private final Map<String, String> environment;
     private final SecuredBackends secured = new SecuredBackends();
     private boolean createsSchema;
+    private Access access = Access.EXISTING;
+
+    @SuppressWarnings("NullAway.Init")
+    private Notices notices;
+
+    @Mixin
+    private PlaceCheck placeCheck = new PlaceCheck();
 
     @Mixin
     private Credentials.OfSource credentials = new Credentials.OfSource();
@@ -153,6 +162,8 @@ public final class QuorateCommand implements Runnable {
 
     /** Runs the command and ends the process with its exit status. */
     public static void main(String[] args) {
+        // Otherwise Java 22 to 24 report a console even without a terminal.
+        System.setProperty("jdk.console", "java.base");
         CommandLine line = commandLine(Quorate.Builder::open);
         if (Charset.defaultCharset().equals(StandardCharsets.US_ASCII)) {
             // Cron and systemd set no locale, and Java would print a question mark for each other character.
@@ -173,15 +184,27 @@ public final class QuorateCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "--tls-* and --digest-file are for clients, and have no effect on " + name);
         }
-        createsSchema = parsed.asCommandLineList().stream()
-                .anyMatch(line -> CREATORS.contains(line.getCommandSpec().qualifiedName()) && !isDryRun(line));
-        try (secured) {
+        if (name.equals("member") && (isGiven(parsed, "--uri") || isGiven(parsed, "--namespace"))) {
+            throw new ParameterException(
+                    spec.commandLine(), "member ignores --uri and --namespace; choose the cluster with --config");
+        }
+        List<CommandLine> lines = parsed.asCommandLineList();
+        ParseResult subcommand = lines.get(lines.size() - 1).getParseResult();
+        access = Access.of(subcommand);
+        createsSchema = access.creates() && !subcommand.hasMatchedOption("--dry-run");
+        try (secured;
+                Notices opened = new Notices(messages(), parsed)) {
+            notices = opened;
             return new RunLast().execute(parsed);
+        } catch (RuntimeException e) {
+            notices.sayPlace();
+            throw e;
         }
     }
 
-    private static boolean isDryRun(CommandLine line) {
-        return line.getParseResult().hasMatchedOption("--dry-run");
+    private static boolean isGiven(ParseResult parsed, String option) {
+        return parsed.asCommandLineList().stream()
+                .anyMatch(line -> line.getParseResult().hasMatchedOption(option));
     }
 
     /** Java replaces bytes that are no text in the locale, so that a command or a value would change in silence. */
@@ -234,6 +257,7 @@ public final class QuorateCommand implements Runnable {
             Throwable cause = e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
             boolean isExpected = cause instanceof QuorateException
                     || cause instanceof IllegalArgumentException
+                    || cause instanceof UnsupportedOperationException
                     || (cause instanceof IOException && !(cause instanceof FileSystemException))
                     || cause instanceof UncheckedIOException;
             failed.getErr()
@@ -269,16 +293,62 @@ public final class QuorateCommand implements Runnable {
         throw QuorateCommand.withoutSubcommand(spec);
     }
 
-    /** Opens a client. The caller closes it. */
+    /** Opens a client, names its place, and refuses one that looks wrong. The caller closes the client. */
     Quorate open() throws InterruptedException {
+        Quorate quorate = connect();
+        try {
+            announce(quorate.admin().placeName());
+            placeCheck.check(quorate, access, notices);
+            return quorate;
+        } catch (Throwable e) {
+            quorate.close();
+            throw e;
+        }
+    }
+
+    /** Opens a client as {@link #open} does. From now on, a signal prints the state of the change. */
+    Quorate openForChange() throws InterruptedException {
+        notices.preparing();
+        Quorate quorate = open();
+        notices.closeOnSignal(quorate);
+        return quorate;
+    }
+
+    /** Opens a client without a check of its place. */
+    Quorate connect() throws InterruptedException {
+        String backendUri = Uris.deferringSetup(uri());
         Credentials given = credentials.with(environment);
-        return given.isEmpty() ? opener.open(builder(), uri()) : builder().open(backend(uri(), given));
+        try {
+            return given.isEmpty()
+                    ? opener.open(builder(), backendUri)
+                    : builder().open(backend(backendUri, given));
+        } catch (QuorateException e) {
+            try (Backend unreached = Backends.create(backendUri)) {
+                announce(Place.nameOf(unreached, Key.of(namespace)));
+            }
+            throw e;
+        }
+    }
+
+    /** Names the place. Cron mails all output, so a holding command without a terminal names it only if it fails. */
+    void announce(String place) {
+        notices.setPlace(place);
+        if (access != Access.HOLDING || System.console() != null) {
+            notices.sayPlace();
+        }
+    }
+
+    Notices notices() {
+        return notices;
     }
 
     /** Returns a client without a session, because a namespace refuses sessions during a restore or a move. */
     Quorate openLazily() {
         Credentials given = credentials.with(environment);
-        return given.isEmpty() ? builder().openLazily(uri()) : builder().openLazily(backend(uri(), given));
+        Quorate quorate =
+                given.isEmpty() ? builder().openLazily(uri()) : builder().openLazily(backend(uri(), given));
+        announce(quorate.admin().placeName());
+        return quorate;
     }
 
     /** Creates a backend with credentials. It is closed when the command ends. */
@@ -299,11 +369,7 @@ public final class QuorateCommand implements Runnable {
             throw new IllegalArgumentException("name the backend with --uri or in QUORATE_CLI_URI,"
                     + " for example postgresql://app@localhost/shop or zookeeper://localhost:2181/shop");
         }
-        if (createsSchema || !uri.matches("(?i)postgres(ql)?:.*") || uri.matches(".*[?&]createSchema=.*")) {
-            return uri;
-        }
-        String base = uri.replaceFirst("\\?$", "");
-        return base + (base.contains("?") ? "&" : "?") + "createSchema=false";
+        return createsSchema ? uri : Uris.existing(uri);
     }
 
     private Quorate.Builder builder() {

@@ -79,6 +79,11 @@ final class ServeCommand implements Callable<Integer> {
     }
 
     private int serveAlone(Path data, Signals signals) throws IOException, InterruptedException {
+        if (!Uris.hasData(data)) {
+            parent.notices()
+                    .say(data.toAbsolutePath() + " has no data, so a new server begins, and its tokens start low");
+        }
+        parent.announce("directory " + data.toAbsolutePath());
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.durable(data, 1).start();
                 ZooKeeperPort clients = ensemble.openZooKeeperPort(port);
                 Quorate quorate = Quorate.open(ensemble.backend());
@@ -92,6 +97,7 @@ final class ServeCommand implements Callable<Integer> {
     /** Ends if the member halts, so that a supervisor restarts the process. */
     private int serveAsMember() throws IOException {
         MemberOptions options = config.load(parent.environment());
+        parent.announce("cluster " + options.cluster() + ", directory " + options.directory());
         if (options.zooKeeperPort().isEmpty() && options.zooKeeperTlsAddress().isEmpty()) {
             options = options.toBuilder().zooKeeperPort(port).build();
         }

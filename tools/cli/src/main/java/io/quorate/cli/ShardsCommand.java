@@ -38,8 +38,8 @@ final class ShardsCommand implements Callable<Integer> {
             } else if (all.containsKey(name)) {
                 owners(all.get(name)).forEach((owner, shards) -> rows.add(share(owner, shards)));
             } else {
-                throw new IllegalArgumentException(
-                        "no instance has served shards of '" + name + "'; see quorate shards");
+                throw new IllegalArgumentException("no instance has served shards of '" + name + "'; see quorate shards"
+                        + Names.hint(name, all.keySet()));
             }
             parent.output().rows(rows);
             boolean isOwned = all.entrySet().stream()

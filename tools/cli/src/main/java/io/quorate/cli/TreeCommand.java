@@ -66,6 +66,12 @@ final class TreeCommand implements Callable<Integer> {
                         .map(TreeCommand::row)
                         .forEach(rows::add);
             }
+            if (rows.isEmpty()
+                    && !Key.of(key).isRoot()
+                    && quorate.get(Key.of(key)).isEmpty()) {
+                parent.notices().say("there is no entry " + key);
+                return 1;
+            }
             parent.output().rows(rows);
             if (rows.size() == limit) {
                 parent.messages().println("quorate: there may be more entries than " + limit + "; see --limit");

@@ -41,7 +41,8 @@ final class WhoCommand implements Callable<Integer> {
                 List<Queues.Queue> queues = Queues.named(quorate, name);
                 if (queues.isEmpty()) {
                     parent.messages()
-                            .println("quorate: no client holds '" + Output.escaped(name) + "' or waits for it");
+                            .println("quorate: no client holds '" + Output.escaped(name) + "' or waits for it"
+                                    + Names.hint(name, Names.ofQueues(quorate)));
                     return 1;
                 }
                 parent.output()

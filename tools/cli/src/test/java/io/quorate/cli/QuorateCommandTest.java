@@ -250,7 +250,7 @@ final class QuorateCommandTest {
 
         assertThat(runHere("who", "backup")).isEqualTo(QuorateCommand.FAILED);
 
-        assertThat(err).startsWith("quorate: listing").contains("the backend did not answer");
+        assertThat(err).contains("quorate: the survey").contains("the backend did not answer");
     }
 
     @Test
@@ -263,7 +263,8 @@ final class QuorateCommandTest {
 
         assertThat(runHere("tree")).isEqualTo(QuorateCommand.FAILED);
 
-        assertThat(err.strip()).isEqualTo("quorate: this client is closed; open another");
+        assertThat(err.strip())
+                .isEqualTo("quorate: using embedded:, namespace /\nquorate: this client is closed; open another");
     }
 
     @Test

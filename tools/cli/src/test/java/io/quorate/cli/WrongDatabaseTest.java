@@ -57,7 +57,7 @@ final class WrongDatabaseTest {
                 .filter(name -> !EXEMPT.contains(name));
     }
 
-    private static Stream<CommandLine> leaves(CommandLine line) {
+    static Stream<CommandLine> leaves(CommandLine line) {
         return line.getSubcommands().isEmpty()
                 ? Stream.of(line)
                 : line.getSubcommands().values().stream().flatMap(WrongDatabaseTest::leaves);

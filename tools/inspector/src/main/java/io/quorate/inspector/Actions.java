@@ -5,6 +5,8 @@ import io.quorate.Admin.Kind;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
+import io.quorate.Watcher;
+import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.internal.EscapingLogger;
@@ -16,6 +18,7 @@ import io.quorate.lock.DistributedSemaphore;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import org.slf4j.Logger;
 
 /** Changes the backend on behalf of an operator. Each change is logged with its reason. */
@@ -136,14 +139,28 @@ final class Actions {
         return "evicted " + found.get().owner() + " from " + name;
     }
 
-    private static String override(Admin admin, String name, ManualOverride override) throws InterruptedException {
+    private String override(Admin admin, String name, ManualOverride override) throws InterruptedException {
+        String before = overrideOf(name).map(former -> "; it was " + former).orElse("");
         CircuitBreaker.overrideByName(admin, name, override);
-        return "overrode " + name + " for " + OVERRIDE.toMinutes() + " minutes: " + override.mode();
+        return "overrode " + name + " for " + OVERRIDE.toMinutes() + " minutes: " + override.mode() + before;
     }
 
-    private static String clear(Admin admin, String name) throws InterruptedException {
+    private String clear(Admin admin, String name) throws InterruptedException {
+        String before = overrideOf(name).orElseThrow(() -> new IllegalArgumentException(name + " has no override"));
         CircuitBreaker.clearOverrideByName(admin, name);
-        return "ended the override of " + name;
+        return "ended the override of " + name + "; it was " + before;
+    }
+
+    /** Describes the override of a breaker. It asks the backend, because the page may be behind. */
+    private Optional<String> overrideOf(String name) throws InterruptedException {
+        try (Watcher<SortedMap<String, BreakerSnapshot>> all = quorate.admin().watchCircuitBreakers()) {
+            BreakerSnapshot breaker =
+                    all.await(quorate.context().operationTimeout()).get(name);
+            if (breaker == null) {
+                throw new IllegalArgumentException("no instance has made calls through " + name + " lately");
+            }
+            return breaker.override().map(override -> override.mode() + ": " + override.reason());
+        }
     }
 
     private static String onJob(Admin admin, String name, JobChange change, String done) throws InterruptedException {
@@ -151,6 +168,9 @@ final class Actions {
         try (ScheduledJob job = ScheduledJob.builder(name, after -> Optional.empty())
                 .task(run -> {})
                 .build(admin)) {
+            if (job.view().revision() == 0) {
+                throw new IllegalArgumentException("no instance has ever started a job " + name);
+            }
             change.apply(job);
         }
         return done;

@@ -1,7 +1,9 @@
 package io.quorate.inspector;
 
+import io.quorate.Admin;
 import io.quorate.Quorate;
 import io.quorate.spi.BackendView;
+import io.quorate.spi.Place;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Answers the questions of the page, with the rows that it shows and no others. */
 final class PageQueries {
@@ -39,7 +42,7 @@ final class PageQueries {
         section.await();
         Map<String, Object> answer = new LinkedHashMap<>();
         add(answer, section, search, parameters);
-        Map<String, Object> matches = new LinkedHashMap<>();
+        Map<String, Map<String, Integer>> matches = new LinkedHashMap<>();
         sections.forEach((name, each) -> {
             // Sessions and audit records are expensive to list.
             if (each == section || !List.of("SESSIONS", "AUDIT").contains(name)) {
@@ -47,6 +50,10 @@ final class PageQueries {
             }
         });
         answer.put("matches", matches);
+        answer.put("place", stateCache.placeName);
+        if (search.isEmpty() && showsNoRecipe(matches)) {
+            stateCache.place.known().flatMap(Place::doubt).ifPresent(doubt -> answer.put("doubt", doubt));
+        }
         section.summary(answer);
         section.overallProblem().ifPresent(problem -> answer.put("problem", problem));
         stateCache.members.known().flatMap(BackendView::cluster).ifPresent(name -> answer.put("cluster", name));
@@ -56,6 +63,11 @@ final class PageQueries {
         answer.put("actions", options.actions());
         answer.put("configValues", options.configValues());
         return answer;
+    }
+
+    private static boolean showsNoRecipe(Map<String, Map<String, Integer>> matches) {
+        return Stream.of(Admin.Kind.values())
+                .allMatch(kind -> matches.getOrDefault(kind.name(), Map.of()).getOrDefault("found", 0) == 0);
     }
 
     /** Counts all, those that a search finds, and those with a problem. */

@@ -359,10 +359,12 @@ final class Sections {
 
         @Override
         Optional<String> problem(BreakerSnapshot breaker) {
-            return breaker.override()
+            return breaker.overrideAt(Instant.now())
                     .map(override -> "overridden: " + override.reason())
                     .or(() -> breaker.state() == CircuitBreaker.State.CLOSED
-                            ? Optional.empty()
+                            ? breaker.openAlone().stream()
+                                    .findFirst()
+                                    .map(instance -> instance + " rejects calls by itself")
                             : Optional.of(
                                     breaker.state() == CircuitBreaker.State.OPEN
                                             ? "calls are rejected"
@@ -372,7 +374,8 @@ final class Sections {
         @Override
         void row(BreakerSnapshot breaker, Map<String, Object> row) {
             row.put("state", breaker.state().name());
-            breaker.override()
+            row.put("openAlone", breaker.openAlone().size());
+            breaker.overrideAt(Instant.now())
                     .ifPresent(override -> row.put(
                             "override",
                             Map.of(

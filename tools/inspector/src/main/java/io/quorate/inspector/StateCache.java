@@ -14,6 +14,7 @@ import io.quorate.queue.TaskQueueSnapshot;
 import io.quorate.shard.ShardMap;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.OpenSession;
+import io.quorate.spi.Place;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -47,6 +48,8 @@ final class StateCache implements AutoCloseable {
     final OnDemandWatch<List<Instance>> configInstances;
     final CachedQuery<BackendView> members;
     final CachedQuery<List<AuditRecord>> audit;
+    final CachedQuery<Place> place;
+    final String placeName;
 
     /** To list the sessions, the backend reads all entries. */
     final CachedQuery<List<OpenSession>> sessions;
@@ -76,6 +79,8 @@ final class StateCache implements AutoCloseable {
         configs = new OnDemandWatch<>(quorate.admin()::watchConfigs);
         configInstances = new OnDemandWatch<>(quorate.admin()::watchConfigInstances);
         members = new CachedQuery<>(quorate.admin()::describe, Duration.ofSeconds(2));
+        place = new CachedQuery<>(quorate.admin()::place, Duration.ofSeconds(30));
+        placeName = quorate.admin().placeName();
         sessions = new CachedQuery<>(quorate.admin()::sessions, Duration.ofSeconds(10));
         audit = new CachedQuery<>(quorate.admin()::auditLog, Duration.ofSeconds(5));
         watchers = new ArrayList<>(

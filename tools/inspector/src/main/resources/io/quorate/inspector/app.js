@@ -176,6 +176,7 @@ function Dialog() {
   return html`<dialog onCancel=${close}>
     <form onSubmit=${act}>
       <h2>${dialog.title}</h2>
+      <p class="place">${backend()}</p>
       <p>${dialog.text}</p>
       <label>Your name <input name="operator" maxlength="60" autocomplete="username" /></label>
       <label>Reason, for the audit log <input name="reason" required maxlength="200" autocomplete="off" /></label>
@@ -215,6 +216,9 @@ function Sections({ here }) {
   })}</nav>`;
 }
 
+/** The address of the backend, and the namespace. */
+const backend = () => state.answer && state.answer.place;
+
 const cluster = () => state.answer && state.answer.cluster;
 
 function Page() {
@@ -227,6 +231,7 @@ function Page() {
     <header class="top">
       <a class="brand" href="#"><img src="icon.svg" alt="" /> Quorate</a>
       ${cluster() && html`<strong class="cluster" title=${'Cluster ' + cluster()}>${cluster()}</strong>`}
+      <span class="place" title=${backend()}>${backend()}</span>
       <input type="search" placeholder="Search all names" aria-label="Search all names" value=${here.search}
              onInput=${(e) => go({ search: e.target.value, from: 0 }, true)} />
       <span class=${'live ' + (live ? '' : 'off')}>${live ? 'live' : 'not live'}</span>
@@ -235,6 +240,7 @@ function Page() {
     <main>
       ${state.failure && html`<p class="alarm">${state.failure}. What you see may be out of date.</p>`}
       ${!state.failure && stale > 0 && html`<p class="alarm">The backend has not answered for ${duration(stale)}. What you see may be out of date.</p>`}
+      ${answer && answer.doubt && html`<p class="doubt">Check the address and the namespace: ${answer.doubt}.</p>`}
       ${!state.dialog && state.said && html`<p class="said">Done: ${state.said}</p>`}
       <div class="title"><div><h1>${title}</h1><p class="soft">${about}</p></div>
         ${urgent && html`<button aria-pressed=${here.sort !== ''} onClick=${() => go({ sort: here.sort ? '' : 'urgent', from: 0 })}>${urgent}</button>`}
@@ -244,11 +250,11 @@ function Page() {
     </main>
     <${Details} here=${here} answer=${answer} />
     <${Dialog} />
-    ${state.config && html`<${ConfigDialog} key="config" ...${state.config} onClose=${closeConfig} />`}`;
+    ${state.config && html`<${ConfigDialog} key="config" ...${state.config} place=${backend()} onClose=${closeConfig} />`}`;
 }
 
 function draw() {
-  document.title = [SECTIONS[place().section].title, cluster(), 'Quorate'].filter(Boolean).join(' · ');
+  document.title = [SECTIONS[place().section].title, cluster(), backend(), 'Quorate'].filter(Boolean).join(' · ');
   render(html`<${Page} />`, document.body);
   if (state.section !== place().section) {
     state.section = place().section;

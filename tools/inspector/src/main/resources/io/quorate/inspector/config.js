@@ -319,6 +319,7 @@ export class ConfigDialog extends Component {
     return html`<dialog class="config" ref=${this.dialog} aria-label=${title} onClose=${this.closed}>
       <form onSubmit=${this.publish} spellcheck=${false}>
         <h2>${item.name} · ${title}</h2>
+        <p class="place">${this.props.place}</p>
         ${rows && html`<fieldset disabled=${busy}>
           ${!action && html`<select aria-label="Compare" value=${base ?? ''} onChange=${(e) => this.load(e.target.value || undefined)}>
             <option value="">All values</option>

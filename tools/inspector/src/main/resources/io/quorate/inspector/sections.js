@@ -52,7 +52,7 @@ const STATES = { CLOSED: ['good', 'calls pass'], HALF_OPEN: ['busy', 'tests the 
 const MODES = { FORCED_OPEN: 'All calls are rejected', DISABLED: 'All calls pass', METRICS_ONLY: 'All calls pass and are counted' };
 
 function BreakerRow({ row, spark }) {
-  const [tone, text] = STATES[row.state] || ['', row.state];
+  const [tone, text] = row.openAlone > 0 ? ['busy', 'open on ' + plural(row.openAlone, 'instance', 'instances')] : STATES[row.state] || ['', row.state];
   return html`
     <td class="name">${row.name}</td>
     <td>${row.override ? html`<${Badge} tone="bad">overridden<//> <span class="soft">${row.override.reason}</span>` : html`<${Badge} tone=${tone}>${text}<//>`}</td>

@@ -46,6 +46,11 @@ record DescribedBackend(Backend backend, BackendView view) implements Backend {
     }
 
     @Override
+    public String address() {
+        return backend.address();
+    }
+
+    @Override
     public CompletableFuture<Session> open(SessionOptions options) {
         return backend.open(options);
     }

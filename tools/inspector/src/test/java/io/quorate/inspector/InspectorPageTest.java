@@ -163,7 +163,7 @@ final class InspectorPageTest {
         handOver(lease, next, "shop-2");
         handOver(next.join(), last, "billing-1");
         assertThat(text()).as("a name stays text").contains("<script>document.title='owned'</script>");
-        assertThat(browser.getTitle()).isEqualTo("Locks · shop-eu · Quorate");
+        assertThat(browser.getTitle()).isEqualTo("Locks · shop-eu · embedded:, namespace / · Quorate");
         assertThat(other.isHeld() && script.isHeld()).isTrue();
     }
 

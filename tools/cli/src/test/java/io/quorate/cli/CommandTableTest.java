@@ -1,0 +1,435 @@
+package io.quorate.cli;
+
+import static io.quorate.cli.QuorateCommand.FAILED;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.Quorate;
+import io.quorate.breaker.CircuitBreaker;
+import io.quorate.breaker.CircuitBreakerOptions;
+import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.embedded.EnsembleMember;
+import io.quorate.embedded.MemberOptions;
+import io.quorate.lease.LockLease;
+import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionOptions;
+import io.quorate.support.Full;
+import io.quorate.support.Gate;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Runs each command as a tired operator would, while an application works. A new command needs a row here. */
+@Gate
+final class CommandTableTest {
+
+    /**
+     * A changing command.
+     *
+     * @param target the name to mistype; empty if every name is valid
+     * @param again the exit status of a second run
+     */
+    private record Change(String line, String target, int again, Effect effect) {}
+
+    private enum Effect {
+        /** The printed command restores the state of the application. */
+        UNDOABLE,
+        /** The command says that it cannot be undone. */
+        FINAL,
+        /** It also takes the application's lock. */
+        TAKES_LOCK,
+        /** It changes and prints nothing. */
+        HOLDS
+    }
+
+    private static final List<Change> CHANGES = List.of(
+            new Change("lock backup -- true", "", 0, Effect.HOLDS),
+            new Change("lead backup -- true", "", 0, Effect.HOLDS),
+            new Change("evict orders --token TOKEN", "orders", FAILED, Effect.TAKES_LOCK),
+            new Change("session end SESSION", "SESSION", FAILED, Effect.TAKES_LOCK),
+            new Change("job run reports", "reports", 0, Effect.FINAL),
+            new Change("job pause reports --reason test", "reports", 0, Effect.UNDOABLE),
+            new Change("job resume imports", "imports", 1, Effect.UNDOABLE),
+            new Change("breaker override payments forced-open --reason test", "payments", 0, Effect.UNDOABLE),
+            new Change("breaker clear payments", "payments", 1, Effect.UNDOABLE),
+            new Change("config apply limits DIR/new.properties", "limits", 0, Effect.UNDOABLE),
+            new Change("config publish limits a=9", "limits", 0, Effect.UNDOABLE),
+            new Change("config rollback limits 1", "limits", 0, Effect.UNDOABLE),
+            new Change("config promote prices 3", "prices", FAILED, Effect.UNDOABLE),
+            new Change("config withdraw prices", "prices", 1, Effect.FINAL),
+            new Change("config delete limits --force --save-in DIR", "limits", 1, Effect.UNDOABLE),
+            new Change("task retry invoices TASK", "invoices", FAILED, Effect.FINAL),
+            new Change("task discard invoices TASK --save-in DIR", "invoices", FAILED, Effect.FINAL));
+
+    /** The reading commands, and a part of their JSON. */
+    private static final Map<String, String> READS = Map.ofEntries(
+            entry("audit", "repair"),
+            entry("who", "orders"),
+            entry("job list", "reports"),
+            entry("job show imports", "repair"),
+            entry("breaker list", "payments"),
+            entry("breaker show payments", "sale"),
+            entry("shards", "["),
+            entry("groups", "["),
+            entry("services checkout", "10.0.0.1:8443"),
+            entry("task list", "invoices"),
+            entry("task show invoices", "set-aside"),
+            entry("session list", "shop-1"),
+            entry("tree", "/locks"),
+            entry("config list", "limits"),
+            entry("config get limits", "values"),
+            entry("config history limits", "author"),
+            entry("config diff limits 1", "["),
+            entry("config status limits", "shop-1"),
+            entry("config export limits DIR/out.properties", "file"));
+
+    /** These run until they are stopped, see {@link #mistypedPathCreatesNoNodeInZooKeeper}. */
+    private static final List<String> WATCHES = List.of("inspect", "config watch");
+
+    /** The commands that have tests of their own, because they work on files, clusters or whole backends. */
+    private static final List<String> OTHERS = List.of(
+            "member",
+            "members",
+            "backup",
+            "restore",
+            "move",
+            "recover",
+            "serve",
+            "log check",
+            "log dump",
+            "log salvage",
+            "generate-completion");
+
+    private record Result(int status, String out, String err) {}
+
+    @AutoClose
+    private final TestBackends backends = new TestBackends();
+
+    @TempDir
+    private Path directory = Path.of("set by JUnit");
+
+    private final EmbeddedEnsemble ensemble =
+            backends.closeLater(EmbeddedEnsemble.inMemory(1).start());
+    private Backend backend = ensemble.backend();
+    private QuorateCommand.Opener opener = (builder, ignored) -> builder.open(backend);
+    private String uri = "embedded:";
+
+    @BeforeEach
+    void writeConfiguration() throws IOException {
+        Files.writeString(directory.resolve("new.properties"), "a=9");
+    }
+
+    /** Lets commands connect by URI. On an ensemble, the application does not use the port. */
+    private void useServer(TestBackends.Kind kind) throws Exception {
+        opener = Quorate.Builder::open;
+        if (kind == TestBackends.Kind.EMBEDDED) {
+            uri = backends.uriOf(ensemble);
+        } else {
+            uri = backends.create(kind);
+            backend = backends.closeLater(Backends.create(uri));
+        }
+    }
+
+    private String in(String namespace, String line) {
+        return "--uri " + uri + " --namespace " + namespace + " " + line.replace("DIR", directory.toString());
+    }
+
+    private Result run(String line) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int status = QuorateCommand.commandLine(opener, Map.of())
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(line.split(" ", -1));
+        return new Result(status, out.toString(), err.toString());
+    }
+
+    private Result run(int status, String line) {
+        Result result = run(line);
+        assertThat(result.status()).as("%s: %s", line, result).isEqualTo(status);
+        return result;
+    }
+
+    private void undo(Result result) {
+        assertThat(result.err()).contains("to undo: ");
+        run(
+                0,
+                result.err()
+                        .replaceFirst("(?s).*to undo: quorate ([^\n]*).*", "$1")
+                        .replace("'", ""));
+    }
+
+    private List<Key> keys() {
+        try (Session session =
+                backend.open(SessionOptions.builder("test").build()).join()) {
+            return session.snapshot(Key.ROOT).join().entries().stream()
+                    .filter(entry -> !entry.isSessionOwned())
+                    .map(Entry::key)
+                    .toList();
+        }
+    }
+
+    @Test
+    void everyCommandHasARow() {
+        List<String> rows = Stream.of(CHANGES.stream().map(Change::line).toList(), READS.keySet(), WATCHES, OTHERS)
+                .flatMap(Collection::stream)
+                .map(line -> "quorate " + line + " ")
+                .toList();
+
+        assertThat(WrongDatabaseTest.leaves(QuorateCommand.commandLine(opener))
+                        .map(line -> line.getCommandSpec().qualifiedName() + " "))
+                .filteredOn(name -> rows.stream().noneMatch(row -> row.startsWith(name)))
+                .isEmpty();
+    }
+
+    @TestFactory
+    Stream<DynamicTest> changingCommandForgivesMistakes() {
+        return CHANGES.stream()
+                // ZooKeeper's protocol cannot end the session of another client.
+                .filter(change ->
+                        !(uri.startsWith("zookeeper:") && change.line().startsWith("session end")))
+                .map(change -> dynamicTest(change.line(), () -> check(change, "/shop" + CHANGES.indexOf(change))));
+    }
+
+    private void check(Change change, String namespace) throws InterruptedException {
+        try (OperatedShop shop = new OperatedShop(backend, namespace)) {
+            String line = shop.fill(change.line());
+            List<Object> before = shop.state();
+
+            assertThat(run(FAILED, in(namespace + "x", line)).err())
+                    .contains("using ")
+                    .containsPattern("nothing is in \\S*x; this backend has \\S*" + namespace);
+            assertThat(keys()).doesNotContain(Key.of(namespace + "x"));
+            if (!change.target().isEmpty()) {
+                Result wrong =
+                        run(in(namespace, shop.fill(change.line().replace(change.target(), change.target() + "f"))));
+                assertThat(wrong.status()).as("%s", wrong).isNotZero();
+                assertThat(wrong.toString()).containsAnyOf("this namespace has " + change.target(), "no session");
+            }
+            assertThat(shop.state()).isEqualTo(before);
+
+            Result first = run(0, in(namespace, line));
+            run(change.again(), in(namespace, line));
+            switch (change.effect()) {
+                case HOLDS -> assertThat(first.err()).isEmpty();
+                case FINAL, TAKES_LOCK ->
+                    assertThat(first.err()).contains("namespace " + namespace, "no command undoes");
+                case UNDOABLE -> {
+                    assertThat(shop.state()).isNotEqualTo(before);
+                    undo(first);
+                    assertThat(shop.state()).isEqualTo(before);
+                }
+            }
+            checkHolder(shop, namespace, change.effect() == Effect.TAKES_LOCK);
+        }
+    }
+
+    private void checkHolder(OperatedShop shop, String namespace, boolean isTaken) throws InterruptedException {
+        try (Quorate next = Quorate.builder().namespace(Key.of(namespace)).open(backend)) {
+            Optional<LockLease> lease = next.lock("orders").tryAcquire();
+            assertThat(lease.isPresent()).isEqualTo(isTaken);
+            lease.ifPresent(held -> assertThat(held.token()).isGreaterThan(shop.lease.token()));
+        }
+    }
+
+    @TestFactory
+    Stream<DynamicTest> readingCommandNamesThePlaceAndCreatesNothing() throws InterruptedException {
+        backends.closeLater(new OperatedShop(backend, "/orders"));
+        return READS.entrySet().stream()
+                .map(read -> dynamicTest(read.getKey(), () -> {
+                    List<Key> before = keys();
+
+                    Result right = run(in("/orders", read.getKey() + " --json"));
+                    Result wrong = run(FAILED, in("/order", read.getKey()));
+
+                    assertThat(right.err()).startsWith("quorate: using ").contains("namespace /orders");
+                    assertThat(JsonMapper.shared().readTree(right.out()).toString())
+                            .contains(read.getValue());
+                    assertThat(wrong.out()).isEmpty();
+                    assertThat(wrong.err()).containsPattern("nothing is in \\S*/order; this backend has \\S*/orders");
+                    assertThat(keys()).isSubsetOf(before);
+                }));
+    }
+
+    private Stream<DynamicTest> tableOn(TestBackends.Kind kind) throws Exception {
+        useServer(kind);
+        return Stream.concat(readingCommandNamesThePlaceAndCreatesNothing(), changingCommandForgivesMistakes());
+    }
+
+    @Full
+    @TestFactory
+    Stream<DynamicTest> tableHoldsOnThePortOfAnEnsemble() throws Exception {
+        return tableOn(TestBackends.Kind.EMBEDDED);
+    }
+
+    @Full
+    @TestFactory
+    Stream<DynamicTest> tableHoldsOnZooKeeper() throws Exception {
+        return tableOn(TestBackends.Kind.ZOOKEEPER);
+    }
+
+    @Full
+    @TestFactory
+    Stream<DynamicTest> tableHoldsOnPostgres() throws Exception {
+        return tableOn(TestBackends.Kind.POSTGRESQL);
+    }
+
+    @Full
+    @TestFactory
+    Stream<DynamicTest> ctrlCPrintsTheStateAndTheNextCommand() throws Exception {
+        useServer(TestBackends.Kind.EMBEDDED);
+        OperatedShop shop = backends.closeLater(new OperatedShop(backend, "/orders"));
+        List<Object> before = shop.state();
+        return CHANGES.stream()
+                .map(change -> dynamicTest(change.line(), () -> {
+                    assertThat(StalledCommand.interrupt(in("/orders", shop.fill(change.line()))))
+                            .containsPattern(
+                                    "interrupted; the (change may have happened|command has not started).*: quorate .* --namespace /orders");
+                    assertThat(shop.state()).isEqualTo(before);
+                }));
+    }
+
+    @Full
+    @Test
+    void mistypedPathCreatesNoNodeInZooKeeper() throws Exception {
+        TestingServer server = backends.closeLater(new TestingServer());
+        opener = Quorate.Builder::open;
+        backends.closeLater(Quorate.open("zookeeper://" + server.getConnectString() + "/shop"));
+        uri = "zookeeper://" + server.getConnectString() + "/shpo";
+        String doubt = "nothing is in /shpo; this backend has /shop";
+
+        for (String line : List.of("who", "lock a -- true", "config publish a b=c", "backup DIR/file")) {
+            assertThat(run(FAILED, in("/", line)).err()).contains(doubt);
+        }
+        assertThat(run(0, in("/", "members")).err()).contains("using " + uri);
+        assertThat(StalledCommand.interrupt(in("/", "inspect --port 0"), "http://", 0))
+                .contains(uri, doubt);
+        assertThat(StalledCommand.interrupt(in("/", "config watch a"), "not published", 130))
+                .contains(uri, doubt);
+
+        backend = backends.closeLater(Backends.create("zookeeper://" + server.getConnectString()));
+        assertThat(keys()).contains(Key.of("/shop")).doesNotContain(Key.of("/shpo"));
+    }
+
+    @Test
+    void mistypedDirectoryIsNotCreated() {
+        opener = Quorate.Builder::open;
+        uri = "embedded:" + directory.resolve("data");
+
+        assertThat(run(FAILED, in("/", "who")).err()).contains("has no data of Quorate");
+        assertThat(directory.resolve("data")).doesNotExist();
+
+        run(0, in("/", "config publish a b=c"));
+        run(0, in("/", "who"));
+    }
+
+    @Test
+    void cronJobKeepsWorkingWhenAnApplicationJoins() {
+        run(FAILED, in("/cron", "who"));
+        assertThat(run(0, in("/cron", "lock a -- true")).err()).contains("first use");
+        run(FAILED, in("/shop", "config publish a b=c"));
+        run(0, in("/shop", "config publish a b=c --allow-empty-namespace"));
+
+        assertThat(keys()).contains(Key.of("/cron/locks/~used"));
+        assertThat(run(0, in("/cron", "lock a -- true")).err()).isEmpty();
+        assertThat(run(0, in("/cron", "who")).out()).isEqualToIgnoringNewLines("none");
+        assertThat(run(FAILED, in("/", "who a")).err()).contains("this backend has /cron, /shop");
+    }
+
+    @Test
+    void expiredOverrideIsNeitherShownNorCleared() throws InterruptedException {
+        Quorate client = backends.closeLater(Quorate.open(backend));
+        run(0, in("/", "breaker override payments forced-open --new --reason old"));
+        Key key = Key.of("/breakers/payments/state");
+        String stored = new String(
+                client.get(key).orElseThrow().optionalValue().orElseThrow().toByteArray(), UTF_8);
+        client.commit(Commit.builder()
+                .update(key, Bytes.utf8(stored.replaceFirst("(atMillis\\D+\\d)\\d+", "$1")))
+                .build());
+
+        assertThat(run(0, in("/", "breaker list")).out()).contains("closed");
+        assertThat(run(1, in("/", "breaker clear payments")).out()).contains("has no override");
+    }
+
+    @Test
+    void breakerThatIsOpenOnOneInstanceIsShown() throws InterruptedException {
+        Quorate client =
+                backends.closeLater(Quorate.builder().ownerName("shop-1").open(backend));
+        CircuitBreaker breaker = CircuitBreaker.of(
+                client,
+                "payments",
+                CircuitBreakerOptions.builder().minimumVotingInstances(2).build());
+        for (int i = 0; i < 200; i++) {
+            breaker.tryAcquirePermission().ifPresent(call -> call.onError(new IOException("refused")));
+        }
+        OperatedShop.await(
+                client.admin().watchCircuitBreakers(),
+                all -> all.values().stream().anyMatch(each -> !each.openAlone().isEmpty()));
+
+        assertThat(run(1, in("/", "breaker list")).out()).contains("partly-open");
+        assertThat(run(0, in("/", "breaker show payments")).out()).contains("open on: shop-1");
+    }
+
+    @Full
+    @Test
+    void memberCommandForgivesMistakes() throws Exception {
+        int port;
+        try (ServerSocket free = new ServerSocket(0)) {
+            port = free.getLocalPort();
+        }
+        Path key = Files.writeString(Files.createTempFile(directory, "key", ""), "5a".repeat(32));
+        Path file = Files.write(
+                directory.resolve("member.properties"),
+                List.of(
+                        "cluster=shop",
+                        "member=1",
+                        "member.1=127.0.0.1:" + port,
+                        "directory=data",
+                        "bootstrap=true",
+                        "key.file=" + key));
+        EnsembleMember member =
+                backends.closeLater(EnsembleMember.of(MemberOptions.load(file)).start());
+        assertThat(member.awaitServing(Duration.ofMinutes(1))).isTrue();
+        LockLease lease = backends.closeLater(Quorate.open(member.backend()))
+                .lock("orders")
+                .acquire();
+        String config = " --config " + file;
+
+        assertThat(run(0, "member observe 2 127.0.0.1:7400" + config).err())
+                .contains("using cluster shop at", "to undo: quorate member remove 2");
+        assertThat(run(FAILED, in("/orders", "member remove 2" + config)).err()).contains("ignores --uri");
+        run(FAILED, "member remove 3" + config);
+        Result removed = run(0, "member remove 2" + config);
+        run(FAILED, "member remove 2" + config);
+        undo(removed);
+        assertThat(member.describe().members()).hasSize(2);
+        assertThat(StalledCommand.interrupt("member add 3 127.0.0.1:7401" + config, "waiting until", 130))
+                .contains("may have happened. To check: quorate members" + config);
+        assertThat(lease.isHeld()).isTrue();
+    }
+}
