@@ -1,5 +1,6 @@
 package io.quorate.embedded;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.embedded.member.EnsembleDirectory;
 import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
@@ -145,6 +146,10 @@ final class MemberSupervisor extends Host.Supervisor {
             long left = nanos;
             while (!serving && !over && left > 0) {
                 left = servingChanged.awaitNanos(left);
+            }
+            Optional<String> failure = known.status().failure();
+            if (failure.isPresent()) {
+                throw new BackendUnavailableException("member " + config.id() + " has halted: " + failure.get(), null);
             }
             return serving;
         } finally {

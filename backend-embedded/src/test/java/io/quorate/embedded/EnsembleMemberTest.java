@@ -302,7 +302,8 @@ class EnsembleMemberTest {
                     .electionTimeout(copied.electionTimeout())
                     .build();
             try (EnsembleMember second = EnsembleMember.of(elsewhere).start()) {
-                assertThat(second.awaitServing(MemberTrio.LIMIT)).isFalse();
+                assertThatThrownBy(() -> second.awaitServing(MemberTrio.LIMIT))
+                        .hasMessageContaining("has halted: another process runs");
                 assertThat(second.status().failure())
                         .hasValueSatisfying(why -> assertThat(why).contains("another process runs as member 3"));
                 for (EnsembleMember member : trio.members()) {

@@ -15,6 +15,7 @@ final class FaultyDisk {
 
     private volatile boolean failsForce;
     private volatile boolean failsWrite;
+    private volatile boolean failsSpaceQuery;
     private volatile boolean full;
     private volatile boolean fullForSnapshots;
     private volatile long usable = -1;
@@ -28,6 +29,11 @@ final class FaultyDisk {
     /** Every write fails from now on. */
     void failWrite() {
         failsWrite = true;
+    }
+
+    /** Every query for the free space fails from now on. */
+    void failSpaceQuery() {
+        failsSpaceQuery = true;
     }
 
     /** No file grows from now on. */
@@ -53,6 +59,7 @@ final class FaultyDisk {
     void healAll() {
         failsForce = false;
         failsWrite = false;
+        failsSpaceQuery = false;
         full = false;
         fullForSnapshots = false;
         usable = -1;
@@ -129,6 +136,9 @@ final class FaultyDisk {
 
         @Override
         public long usableSpace() throws IOException {
+            if (failsSpaceQuery) {
+                throw new IOException("Mount point not found");
+            }
             return usable < 0 ? disk.usableSpace() : usable;
         }
 

@@ -2,11 +2,11 @@ package io.quorate.embedded.log;
 
 import io.quorate.internal.FileAccess;
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -37,7 +37,6 @@ public final class FileChannelDisk implements Disk {
     private static final long FULL_BYTES = 1 << 20;
 
     private final Path directory;
-    private volatile @Nullable FileStore fileStore;
     private final boolean posix;
 
     private FileChannelDisk(Path directory) {
@@ -169,10 +168,17 @@ public final class FileChannelDisk implements Disk {
 
     @Override
     public long usableSpace() throws IOException {
-        // Finding the file store reads the system's table of mounts.
-        FileStore known = fileStore == null ? Files.getFileStore(directory) : fileStore;
-        fileStore = known;
-        return known.getUsableSpace();
+        // A FileStore needs the system's table of mounts, which lacks the directory in some containers.
+        File file = directory.toFile();
+        long usable = file.getUsableSpace();
+        if (usable > 0) {
+            return usable;
+        } else if (file.getTotalSpace() > 0) {
+            return 0;
+        }
+        throw Files.notExists(directory)
+                ? new NoSuchFileException(location())
+                : new IOException("the file system does not report its size");
     }
 
     @Override

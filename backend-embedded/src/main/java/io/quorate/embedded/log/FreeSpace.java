@@ -1,5 +1,7 @@
 package io.quorate.embedded.log;
 
+import java.util.Optional;
+
 /**
  * The last measured free space of a member's directory.
  *
@@ -10,20 +12,27 @@ package io.quorate.embedded.log;
  * @param freeBytes the space that the member can still use
  * @param reserveBytes the space that must stay free for deletions, repairs and restarts
  * @param isLow whether the member should refuse writes that need space
+ * @param failure why the last measurement failed. The space then counts as unlimited
  */
-public record FreeSpace(String directory, long freeBytes, long reserveBytes, boolean isLow) {
+public record FreeSpace(String directory, long freeBytes, long reserveBytes, boolean isLow, Optional<String> failure) {
 
     /** Returns the state before the first measurement. */
     public static FreeSpace unmeasured(String directory, long reserveBytes) {
-        return new FreeSpace(directory, Long.MAX_VALUE, reserveBytes, false);
+        return new FreeSpace(directory, Long.MAX_VALUE, reserveBytes, false, Optional.empty());
     }
 
     FreeSpace measured(long bytes) {
-        return new FreeSpace(directory, bytes, reserveBytes, bytes < (isLow ? enoughBytes() : reserveBytes));
+        return new FreeSpace(
+                directory, bytes, reserveBytes, bytes < (isLow ? enoughBytes() : reserveBytes), Optional.empty());
     }
 
     FreeSpace measuredAfterPurge(long bytes) {
-        return new FreeSpace(directory, bytes, reserveBytes, bytes < reserveBytes);
+        return new FreeSpace(directory, bytes, reserveBytes, bytes < reserveBytes, Optional.empty());
+    }
+
+    /** Forgets the last figure, because a low one would refuse writes for as long as the query fails. */
+    FreeSpace unknown(Exception cause) {
+        return new FreeSpace(directory, Long.MAX_VALUE, reserveBytes, false, Optional.of(cause.toString()));
     }
 
     /**
@@ -58,6 +67,9 @@ public record FreeSpace(String directory, long freeBytes, long reserveBytes, boo
 
     /** Returns the free space and the required one for an operator. */
     public String advice() {
+        if (failure.isPresent()) {
+            return "the free space of " + directory + " is unknown (" + failure.get() + "). Check that it has room";
+        }
         long missing = Math.max(0, enoughBytes() - freeBytes);
         return directory + " has " + (freeBytes >> 20) + " MiB free, and the reserve is " + (reserveBytes >> 20)
                 + " MiB. Free at least " + ((missing + (1 << 20) - 1) >> 20) + " MiB there";

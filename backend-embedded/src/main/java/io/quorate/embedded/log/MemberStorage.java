@@ -7,6 +7,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -448,16 +449,19 @@ public final class MemberStorage implements Closeable {
         return log.completeBytesAfter(snapshots.newestIndex()) < worthwhile ? Long.MAX_VALUE : log.lastCompleteIndex();
     }
 
-    /** Measures the free space. Only one thread may call this. */
+    /** Measures the free space, which is unknown if the query fails. Only one thread may call this. */
     public FreeSpace measureSpace() {
         try {
             long bytes = disk.usableSpace();
             space = purged ? space.measuredAfterPurge(bytes) : space.measured(bytes);
             purged = false;
-            return space;
-        } catch (IOException e) {
-            throw failStop.fail("measuring the free space", e);
+        } catch (NoSuchFileException e) {
+            // Writes to the open files of a deleted directory would succeed, and be lost.
+            throw failStop.fail("finding the directory", e);
+        } catch (IOException | RuntimeException e) {
+            space = space.unknown(e);
         }
+        return space;
     }
 
     /**

@@ -124,6 +124,8 @@ final class DiskWatch {
                     "member {} has little disk space left: writes are refused unless enough other members have more: {}",
                     member,
                     space.advice());
+        } else if (space.failure().isPresent() && before.failure().isEmpty()) {
+            log.warn("member {} continues without a reserve on its disk: {}", member, space.advice());
         } else if (before.isLow() && !space.isLow()) {
             log.info("member {} has enough disk space again", member);
         }

@@ -46,6 +46,8 @@ public record StoreHealth(FreeSpace space, boolean full, boolean stalled, boolea
         return slow
                 ? Optional.of("member " + member
                         + " stores writes too slowly, since the disk is slow: check the disk and its other users")
-                : Optional.empty();
+                : space.failure()
+                        .map(cause ->
+                                "member " + member + " continues without a reserve on its disk: " + space.advice());
     }
 }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -206,6 +207,14 @@ public final class FrontEnd {
 
     boolean isAnyAlive() {
         return members.get().stream().anyMatch(member -> member.lifecycle() == Lifecycle.RUNNING);
+    }
+
+    /** Returns a member that has halted, if all members in this process have. */
+    Optional<Member> haltedMember() {
+        List<Member> all = members.get();
+        return all.stream().allMatch(member -> member.lifecycle() == Lifecycle.HALTED)
+                ? all.stream().findFirst()
+                : Optional.empty();
     }
 
     /**

@@ -55,6 +55,13 @@ final class SessionOpening {
                         null);
     }
 
+    private static QuorateException halted(Member member) {
+        return new BackendUnavailableException(
+                "member " + member.id() + " has halted: " + member.failure()
+                        + "; remove that cause, and start it again",
+                member.failure());
+    }
+
     /** Asks a member, and another one if that stops serving before it answers: the request is lost then. */
     private void ask() {
         if (over) {
@@ -68,6 +75,8 @@ final class SessionOpening {
             asked = backend.servingMember();
             if (asked != null) {
                 request(asked);
+            } else {
+                frontEnd.haltedMember().map(SessionOpening::halted).ifPresent(this::fail);
             }
         }
         frontEnd.after(FrontEnd.RETRY_DELAY, this::ask);

@@ -1,5 +1,7 @@
 package io.quorate.spring;
 
+import io.quorate.BackendUnavailableException;
+import io.quorate.embedded.AlertKind;
 import io.quorate.embedded.DataDirectoryException;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
@@ -39,17 +41,35 @@ class MemberConfiguration {
             throw new StartException(
                     "The member of the embedded quorum cannot start: " + e.getMessage(), advice(properties, e), e);
         }
-        if (properties.start() == Start.WAIT
-                && !member.awaitServing(properties.member().startTimeout())) {
-            String status = member.status().toString();
-            member.stop();
-            throw new StartException(
-                    "No quorum of members was reached within "
-                            + properties.member().startTimeout() + ": " + status,
-                    "Start the other members, or set quorate.member.start-timeout to a longer time.",
-                    null);
+        if (properties.start() == Start.WAIT) {
+            awaitQuorum(member, properties.member().startTimeout());
         }
         return member;
+    }
+
+    /** Stops the member unless it serves, because Spring does not destroy a bean whose creation failed. */
+    private static void awaitQuorum(EnsembleMember member, Duration timeout) throws InterruptedException {
+        boolean serves = false;
+        try {
+            serves = member.awaitServing(timeout);
+            if (!serves) {
+                throw new StartException(
+                        "No quorum of members was reached within " + timeout + ": " + member.status(),
+                        member.status().alerts().containsKey(AlertKind.EXCLUDED)
+                                ? "Do what the description says. The leader refuses this member."
+                                : "Start the other members, or set quorate.member.start-timeout to a longer time.",
+                        null);
+            }
+        } catch (BackendUnavailableException e) {
+            throw new StartException(
+                    "The member of the embedded quorum cannot start: " + e.getMessage(),
+                    "Remove that cause, and start the application again.",
+                    e);
+        } finally {
+            if (!serves) {
+                member.stop();
+            }
+        }
     }
 
     private static String advice(QuorateProperties properties, Exception failure) {

@@ -24,10 +24,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -349,6 +351,33 @@ final class QuorateAutoConfigurationTest {
                     assertThat(context.getBean(Quorate.class).lock("a").tryAcquire())
                             .isPresent();
                 });
+    }
+
+    @Test
+    void startNamesTheCauseIfTheMemberHalts(@TempDir Path volume) throws IOException {
+        Path key = Files.writeString(Files.createTempFile(volume, "cluster", ".key"), "5a".repeat(32));
+        Thread starting = Thread.currentThread();
+        CompletableFuture<Boolean> moved = CompletableFuture.supplyAsync(() -> {
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> Arrays.toString(starting.getStackTrace()).contains("awaitServing"));
+            return volume.resolve("data")
+                    .toFile()
+                    .renameTo(volume.resolve("gone").toFile());
+        });
+        application
+                .withPropertyValues(
+                        "quorate.member.addresses=127.0.0.1:1{ordinal}",
+                        "quorate.member.cluster=shop",
+                        "quorate.member.ordinal=0",
+                        "quorate.member.bind=127.0.0.1:0",
+                        "quorate.member.bootstrap=false",
+                        "quorate.member.directory=" + volume.resolve("data"),
+                        "quorate.member.key-file=" + key)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll("member 1 has halted", "finding the directory")
+                        .hasMessageNotContainingAny("No quorum", "start-timeout"));
+        assertThat(moved.join()).isTrue();
     }
 
     @Test

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FaultyStore implements MemberStore {
 
-    private static final FreeSpace FILLED = new FreeSpace("the disk that the test has filled", 0, 64 << 20, true);
+    private static final FreeSpace FILLED =
+            new FreeSpace("the disk that the test has filled", 0, 64 << 20, true, Optional.empty());
 
     private final MemberStore store;
     private final DiskFaults faults;
