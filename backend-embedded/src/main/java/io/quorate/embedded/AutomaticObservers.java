@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 
 /**
  * Lets the observers of an {@link AddressPattern} come and go. A member beyond the voters asks to be added for as long
- * as it does not serve. The leader removes an observer that stays away. Neither can change the quorum.
+ * as it does not serve. The leader removes an observer that stays away. Neither can change the quorum. The leader
+ * refuses a member that an operator has removed.
  *
  * <p>Confined to the member's loop, except for the thread that asks the voters.
  */

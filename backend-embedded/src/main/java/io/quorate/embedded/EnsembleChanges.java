@@ -54,7 +54,8 @@ record EnsembleChanges(
     }
 
     private String checked(int id, String address) {
-        PeerAddress parsed = PeerAddress.parse(address);
+        PeerAddress invited = config.invited().get(id);
+        PeerAddress parsed = address.isEmpty() && invited != null ? invited : PeerAddress.parse(address);
         if (id < 1 || id > ZabConfig.MAX_MEMBERS || parsed.port() == 0) {
             throw new IllegalArgumentException("a new member needs an id from 1 to " + ZabConfig.MAX_MEMBERS
                     + " and a port, not id " + id + " and " + parsed);
@@ -114,7 +115,7 @@ record EnsembleChanges(
     CompletableFuture<Void> join(int id, AddressPattern pattern, String requester) {
         String identity = config.security() instanceof MemberSecurity.MutualTls ? pattern.identityOf(id) : "";
         MemberChange change = new MemberChange(
-                MemberChange.Kind.OBSERVE, id, pattern.addressOf(id).toString(), identity);
+                MemberChange.Kind.JOIN, id, pattern.addressOf(id).toString(), identity);
         return membership.changes.add(
                 ChangeRequests.Request.of(log, text(change, requester), change), eventLoops.get());
     }
@@ -127,7 +128,7 @@ record EnsembleChanges(
         if (!members.members().containsKey(id)) {
             throw new IllegalArgumentException("there is no member " + id + "; the members are " + members);
         }
-        MemberChange change = new MemberChange(MemberChange.Kind.REMOVE, id, "", "");
+        MemberChange change = new MemberChange(MemberChange.Kind.BAN, id, "", "");
         return membership.changes.add(
                 ChangeRequests.Request.of(log, text(change, requester), change)
                         .recordedBy(audit.recorder(operator, requester)),

@@ -391,10 +391,11 @@ public final class EnsembleMember implements AutoCloseable {
 
     /**
      * Waits until this member serves its sessions: it leads, or follows a leader, and a quorum is with it. Ends early
-     * if the member stops or fails.
+     * if the member stops.
      *
      * @param timeout how long at most
      * @return whether it does
+     * @throws BackendUnavailableException with the cause, as soon as the member has halted
      * @throws IllegalStateException if the member was not started
      * @throws InterruptedException if the thread is interrupted while it waits
      */
@@ -467,7 +468,8 @@ public final class EnsembleMember implements AutoCloseable {
      * unless it answers at the new address.
      *
      * <p>The members change one at a time. The future fails with an {@link IllegalStateException} that says what to do
-     * if another change is not complete, or if this one would stop the ensemble. While there is no quorum, it waits.
+     * if another change is not complete, if this one would stop the ensemble, or if this member is an observer. While
+     * there is no quorum, it waits.
      *
      * @param id the smallest free one
      * @param address {@code host:port} or {@code [IPv6]:port}; empty if the ensemble or the configurations of all
@@ -531,7 +533,8 @@ public final class EnsembleMember implements AutoCloseable {
 
     /**
      * Removes a member from the ensemble while it serves, and returns a future that completes when the others have
-     * recorded this. The removed member does not serve any more: stop it. If it leads, another one takes over first.
+     * recorded this. The removed member does not serve any more, and cannot join by itself until you add it again. If
+     * it leads, another one takes over first.
      *
      * <p>The members change one at a time, see {@link #addMemberAsync}.
      *

@@ -4,6 +4,7 @@ import io.quorate.embedded.transport.TcpSettings;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.spi.kit.ViewText;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -31,10 +32,17 @@ record MemberCommands(MemberOptions config, MemberSupervisor supervisor, Ensembl
                 return join(member, caller);
             } else if (command.equals(DESCRIBE) && (member == config.id() || isMember(member))) {
                 return String.join("\n", ViewText.format(supervisor.describe()));
-            } else if (!isMember(member)) {
-                changes.log().warn("member {} refused {}: that is not a member", config.id(), caller);
-                return "member " + member
-                        + " is not on the ensemble's list of members: use the configuration of one that is";
+            }
+            // The leader sees only this member, which must not lend its rights to the caller.
+            Optional<String> refusal = supervisor.known().members().whyMayNotChange(member);
+            if (refusal.isPresent()) {
+                changes.log()
+                        .warn(
+                                "member {} refused {}: that is not a {}",
+                                config.id(),
+                                caller,
+                                isMember(member) ? "voter" : "member");
+                return refusal.get();
             }
             // The operator's name and reason may follow, each on its own line.
             String[] lines = (command + "\n\n").split("\n", -1);
@@ -53,10 +61,14 @@ record MemberCommands(MemberOptions config, MemberSupervisor supervisor, Ensembl
     }
 
     private String join(int member, String caller) throws InterruptedException {
+        Optional<String> ban = supervisor.known().members().whyBanned(member);
         if (!supervisor.isServing()) {
             return "it has no leader";
         } else if (isMember(member)) {
             return "";
+        } else if (ban.isPresent()) {
+            // The leader would refuse it, too, but each repeated request would add lines to the log.
+            return ban.get();
         } else if (!config.invited().containsKey(member)) {
             return "its settings do not let member " + member + " join: give all members the same addresses and voters";
         }

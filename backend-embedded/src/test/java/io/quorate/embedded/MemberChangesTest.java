@@ -178,6 +178,8 @@ class MemberChangesTest {
                     .build());
             assertThat(observer.awaitServing(MemberTrio.LIMIT)).isTrue();
             put(observer, Key.of("/by-the-observer"));
+            assertThatThrownBy(() -> observer.addMember(9, "", MemberTrio.LIMIT))
+                    .hasMessageContaining("member 9 is an observer");
             trio.stop(9);
             put(first, Key.of("/without-the-observer"));
             assertThatThrownBy(() -> remote.removeMember(5, MemberTrio.LIMIT))

@@ -19,9 +19,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -116,6 +118,47 @@ final class PodsTest {
     }
 
     @Test
+    void removalLastsUntilAnOperatorAddsTheObserver() throws Exception {
+        start(1, 2, 3, 4);
+        pods.member(1).removeMember(4, LIMIT);
+        awaitAlert(pods.member(4), "an operator has removed member 4");
+        pods.stop(4);
+
+        // The ban must survive in a snapshot, and reach the empty voters in one.
+        awaitViews(view -> assertThat(view.members()).hasSize(3));
+        recover(1);
+        common.put("QUORATE_MEMBER_BOOTSTRAP", "false");
+        start(1, 2, 3);
+        awaitHealthy(3, 1);
+        pods.stop(1);
+        Files.move(pods.directory(4), directory.resolve("lost"));
+        awaitAlert(pods.start(MemberOptions.from(settings(4, "shop.example"))), "an operator has removed member 4");
+        assertThat(pods.member(2).describe().members()).hasSize(3);
+
+        pods.member(2).addObserver(4, "", LIMIT);
+        assertThat(pods.member(4).awaitServing(LIMIT)).isTrue();
+    }
+
+    @Test
+    void observerCannotChangeTheMembers() throws Exception {
+        start(1, 2, 3);
+        MemberOptions options = MemberOptions.from(settings(4, "shop.example"));
+        EnsembleMember observer = pods.start(options);
+        awaitHealthy(4, 1);
+        RemoteMember command = RemoteMember.of(options);
+
+        assertThat(List.<ThrowingCallable>of(
+                        () -> observer.addMember(4, "", LIMIT),
+                        () -> observer.addObserver(5, "", LIMIT),
+                        () -> observer.removeMember(pods.leader(), LIMIT),
+                        () -> command.addMember(4, "", LIMIT),
+                        // This command goes to a voter.
+                        () -> command.removeMember(4, LIMIT)))
+                .allSatisfy(change -> assertThatThrownBy(change).hasMessageContaining("member 4 is an observer"));
+        awaitHealthy(4, 1);
+    }
+
+    @Test
     void removedVoterIsNotReadyAndAllShowTheAlerts() throws Exception {
         start(1, 2, 3);
 
@@ -179,6 +222,7 @@ final class PodsTest {
 
         start(1, 2, 3, 9);
         pods.member(1).removeMember(9, LIMIT);
+        pods.member(1).addObserver(9, "", LIMIT);
 
         awaitHealthy(4, 1);
     }

@@ -261,7 +261,10 @@ final class LeaderDuties {
         MemberChange change = changes.element().message().change();
         int requester = serving.memberAt(changes.element().connection());
         // A removed member can still connect, so that it learns of its removal. It does not follow, though.
-        if (requester == member.id() || member.peer().behind().containsKey(requester)) {
+        // A new member asks again until the leader has applied the list that says whether it is an observer.
+        if (requester == member.id()
+                || (member.peer().behind().containsKey(requester)
+                        && member.members().members().containsKey(requester))) {
             if (!change.isBegunIn(member.members())) {
                 member.settings
                         .loggers()
@@ -272,7 +275,9 @@ final class LeaderDuties {
                                 requester,
                                 change.describe());
             }
-            member.step(new Event.ChangeMembers(0, change));
+            member.members()
+                    .whyMayNotChange(requester)
+                    .ifPresentOrElse(this::changeRefused, () -> member.step(new Event.ChangeMembers(0, change)));
         }
         changes.remove();
         return true;

@@ -181,7 +181,8 @@ public final class Member {
     private void noteRoster() {
         Roster before = roster;
         roster = replica.state().roster();
-        if (!roster.members().members().equals(before.members().members())) {
+        if (!roster.members().members().equals(before.members().members())
+                || !roster.members().banned().equals(before.members().banned())) {
             members = roster.members();
             size = members.voters().size();
             heap.forgetOthersThan(members.members().keySet());

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -389,7 +390,11 @@ public final class Serving {
     // ---- messages
 
     void receive(long connection, PeerMessage message) {
-        if (message instanceof PeerMessage.Room room) {
+        Set<Integer> banned = member.members().banned();
+        if (!banned.isEmpty() && connection != leaderConnection && banned.contains(links.memberAt(connection))) {
+            // It may connect to learn of its removal, but neither write, nor limit the others, nor give them addresses.
+            return;
+        } else if (message instanceof PeerMessage.Room room) {
             disk.followerReports(links.memberAt(connection), room);
         } else if (message instanceof PeerMessage.StateDigest digest) {
             if (leadership != null) {

@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 
@@ -151,7 +153,9 @@ public final class Survivor implements Closeable {
                     member,
                     new MemberList.Entry(member == id ? MemberList.Part.VOTER : other, old.address(), old.identity()));
         });
-        return new MemberList(members);
+        SortedSet<Integer> banned = new TreeSet<>(state.roster().members().banned());
+        banned.remove(id);
+        return new MemberList(members, banned);
     }
 
     /**

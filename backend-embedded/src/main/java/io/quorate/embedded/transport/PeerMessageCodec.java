@@ -57,8 +57,12 @@ final class PeerMessageCodec {
 
     private static final int MAX_REPORT = 32 << 10;
 
-    private static final List<MemberChange.Kind> KINDS =
-            List.of(MemberChange.Kind.ADD, MemberChange.Kind.OBSERVE, MemberChange.Kind.REMOVE);
+    private static final List<MemberChange.Kind> KINDS = List.of(
+            MemberChange.Kind.ADD,
+            MemberChange.Kind.OBSERVE,
+            MemberChange.Kind.REMOVE,
+            MemberChange.Kind.BAN,
+            MemberChange.Kind.JOIN);
 
     /** The parts of a message that are in the frame's header. */
     record Envelope(int type, long epoch) {}

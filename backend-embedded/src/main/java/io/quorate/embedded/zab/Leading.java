@@ -436,8 +436,7 @@ final class Leading extends Role {
     /** Hands over first if this member is to be removed. The next leader gets the request again. */
     @Override
     void changeMembers(Event.ChangeMembers e) {
-        boolean leaves =
-                e.change().kind() == MemberChange.Kind.REMOVE && e.change().member() == peer.config.self();
+        boolean leaves = e.change().removes() && e.change().member() == peer.config.self();
         if (!takesProposals()) {
             return;
         }

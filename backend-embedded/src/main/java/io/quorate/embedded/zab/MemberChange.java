@@ -21,8 +21,12 @@ public record MemberChange(Kind kind, int member, String address, String identit
         ADD,
         /** Adds a member that never votes. */
         OBSERVE,
-        /** Removes a member. */
-        REMOVE
+        /** Removes a member, which may join again. */
+        REMOVE,
+        /** Removes a member until an operator adds it again. */
+        BAN,
+        /** Adds an observer at its own request, unless it is banned. A present member stays as it is. */
+        JOIN
     }
 
     /** Checks that a list can have the result. */
@@ -34,13 +38,17 @@ public record MemberChange(Kind kind, int member, String address, String identit
     public String describe() {
         String action = switch (kind) {
             case ADD -> "add member ";
-            case OBSERVE -> "add observer ";
-            case REMOVE -> "remove member ";
+            case OBSERVE, JOIN -> "add observer ";
+            case REMOVE, BAN -> "remove member ";
         };
         return action
                 + member
                 + (address.isEmpty() ? "" : " at " + address)
                 + (identity.isEmpty() ? "" : " with the identity " + identity);
+    }
+
+    boolean removes() {
+        return kind == Kind.REMOVE || kind == Kind.BAN;
     }
 
     /** Returns whether a list has this change, although a new member may not vote yet. */
@@ -50,8 +58,8 @@ public record MemberChange(Kind kind, int member, String address, String identit
 
     /** Returns whether a list has the result of this change. */
     public boolean isCompleteIn(MemberList list) {
-        if (kind == Kind.REMOVE) {
-            return !list.members().containsKey(member);
+        if (removes() || kind == Kind.JOIN) {
+            return isBegunIn(list);
         }
         MemberList.Part part = kind == Kind.ADD ? MemberList.Part.VOTER : MemberList.Part.OBSERVER;
         return new MemberList.Entry(part, address, identity)

@@ -1,6 +1,7 @@
 package io.quorate.embedded.zab;
 
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +51,8 @@ final class MemberChanges {
         Roster roster = log.roster();
         int id = ZabPeer.idOf(member);
         if (!members().members().containsKey(id)) {
-            String reason =
-                    "is not on the ensemble's list of members: it was removed, or not added yet. Stop it, or add it";
+            String reason = "is not on the ensemble's list of members: "
+                    + members().whyBanned(id).orElse("it was removed, or not added yet. Stop it, or add it");
             refuse(member, established && isLastComplete() ? new Message.Excluded(reason) : null, reason);
         } else if (info.format() < roster.format()) {
             String reason = "runs an earlier release, which does not know the ensemble's format " + roster.format()
@@ -99,6 +100,10 @@ final class MemberChanges {
 
     private @Nullable String refusal(MemberList present, MemberList next, MemberChange change) {
         int id = change.member();
+        Optional<String> ban = present.whyBanned(id);
+        if (change.kind() == MemberChange.Kind.JOIN && ban.isPresent()) {
+            return ban.get();
+        }
         for (int other : present.members().keySet()) {
             // After a recovery several members join, and each of them can be moved or removed.
             if (!present.has(id, MemberList.Part.JOINING) && present.has(other, MemberList.Part.JOINING)) {

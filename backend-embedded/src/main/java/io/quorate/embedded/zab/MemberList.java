@@ -4,8 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -13,15 +15,18 @@ import java.util.TreeSet;
  * The members of an ensemble as a record of the log names them. The list counts from that record on, committed or not.
  *
  * <p>The payload of a {@link RecordType#MEMBERS} record has one line for each member: {@code ID PART ADDRESS IDENTITY}.
+ * A line {@code ID BANNED} follows for each banned id.
  *
  * @param members by id; empty if no record has changed the members with which the ensemble began
+ * @param banned the ids that an operator has removed, and that cannot join by themselves
  */
-public record MemberList(SortedMap<Integer, Entry> members) {
+public record MemberList(SortedMap<Integer, Entry> members, SortedSet<Integer> banned) {
 
     /** No record has changed the members. */
     public static final MemberList UNCHANGED = new MemberList(Collections.emptySortedMap());
 
     private static final int FIELDS = 4;
+    private static final String BANNED = "BANNED";
 
     /** The part that a member plays. */
     public enum Part {
@@ -65,15 +70,26 @@ public record MemberList(SortedMap<Integer, Entry> members) {
         }
     }
 
-    /** Copies the map, and checks the ids. */
+    /** Copies the collections, and checks the ids. */
     public MemberList {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
-        for (int id : members.keySet()) {
+        banned = Collections.unmodifiableSortedSet(new TreeSet<>(banned));
+        Set<Integer> ids = new TreeSet<>(banned);
+        ids.addAll(members.keySet());
+        if (ids.size() < members.size() + banned.size()) {
+            throw new IllegalArgumentException("a banned id cannot be a member");
+        }
+        for (int id : ids) {
             if (id < 1 || id > ZabConfig.MAX_MEMBERS) {
                 throw new IllegalArgumentException(
                         "the id of a member is 1 to " + ZabConfig.MAX_MEMBERS + ", not " + id);
             }
         }
+    }
+
+    /** Creates a list without banned ids. */
+    public MemberList(SortedMap<Integer, Entry> members) {
+        this(members, Collections.emptySortedSet());
     }
 
     /** Returns the list of an ensemble that begins with some voters. */
@@ -102,25 +118,50 @@ public record MemberList(SortedMap<Integer, Entry> members) {
         return entry != null && entry.part() == part;
     }
 
+    /** Returns why a process may not join by itself; empty if it may. */
+    public Optional<String> whyBanned(int id) {
+        return banned.contains(id)
+                ? Optional.of("an operator has removed member " + id
+                        + ". Stop it, or add it again with quorate member observe or quorate member add")
+                : Optional.empty();
+    }
+
+    /** Returns why a process may not change the members; empty if an operator has chosen it to vote. */
+    public Optional<String> whyMayNotChange(int id) {
+        if (!members.containsKey(id)) {
+            return Optional.of(
+                    "member " + id + " is not on the ensemble's list of members: use the configuration of one that is");
+        }
+        return has(id, Part.OBSERVER)
+                ? Optional.of("member " + id + " is an observer, and may not change the members: use one of the voters "
+                        + voters() + ", or its configuration")
+                : Optional.empty();
+    }
+
     /** Returns the list after a change. */
     MemberList after(MemberChange change) {
         TreeMap<Integer, Entry> changed = new TreeMap<>(members);
         Entry old = members.get(change.member());
-        if (change.kind() == MemberChange.Kind.REMOVE) {
+        SortedSet<Integer> bans = new TreeSet<>(banned);
+        if (change.removes()) {
             changed.remove(change.member());
-        } else {
+            if (change.kind() == MemberChange.Kind.BAN) {
+                bans.add(change.member());
+            }
+        } else if (old == null || change.kind() != MemberChange.Kind.JOIN) {
+            bans.remove(change.member());
             Part joining = old != null && old.part() == Part.VOTER ? Part.VOTER : Part.JOINING;
-            Part part = change.kind() == MemberChange.Kind.OBSERVE ? Part.OBSERVER : joining;
+            Part part = change.kind() == MemberChange.Kind.ADD ? joining : Part.OBSERVER;
             changed.put(change.member(), new Entry(part, change.address(), change.identity()));
         }
-        return new MemberList(changed);
+        return new MemberList(changed, bans);
     }
 
     /** Returns the list in which a member plays another part. */
     MemberList with(int id, Part part) {
         TreeMap<Integer, Entry> changed = new TreeMap<>(members);
         changed.computeIfPresent(id, (key, old) -> new Entry(part, old.address(), old.identity()));
-        return new MemberList(changed);
+        return new MemberList(changed, banned);
     }
 
     /** Returns the payload of the record as text. */
@@ -134,6 +175,9 @@ public record MemberList(SortedMap<Integer, Entry> members) {
                 .append(' ')
                 .append(entry.identity())
                 .append('\n'));
+        for (int id : banned) {
+            text.append(id).append(' ').append(BANNED).append('\n');
+        }
         return text.toString();
     }
 
@@ -163,14 +207,19 @@ public record MemberList(SortedMap<Integer, Entry> members) {
      */
     public static MemberList of(String text) {
         TreeMap<Integer, Entry> entries = new TreeMap<>();
+        SortedSet<Integer> banned = new TreeSet<>();
         for (String line : text.lines().toList()) {
             String[] fields = line.split(" ", FIELDS);
+            if (fields.length == 2 && fields[1].equals(BANNED)) {
+                banned.add(Integer.parseInt(fields[0]));
+                continue;
+            }
             if (fields.length != FIELDS) {
                 throw new IllegalArgumentException("a line of a member list has " + fields.length + " fields");
             }
             entries.put(Integer.parseInt(fields[0]), new Entry(Part.valueOf(fields[1]), fields[2], fields[3]));
         }
-        return new MemberList(entries);
+        return new MemberList(entries, banned);
     }
 
     /** Returns the ids with their parts, unless they are voters. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.transport.PeerMessage;
 import io.quorate.embedded.transport.Transport;
+import io.quorate.embedded.tree.Request;
+import io.quorate.embedded.tree.Txn;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.support.Full;
 import java.util.ArrayList;
@@ -173,5 +175,26 @@ final class PeerLimitsTest {
 
         assertThat(arrivals(peer)).contains(new Transport.Arrival.Disconnected(3, connection));
         ensemble.write(2, 0, 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leaderIgnoresTheWritesOfABannedMember(boolean isBanned) {
+        Member leader = ensemble.member(3);
+        ensemble.stop(1);
+        if (isBanned) {
+            leader.requireServing().changeMembers(new MemberChange(MemberChange.Kind.BAN, 1, "", ""), reason -> {});
+            ensemble.until(() -> leader.members().banned().contains(1));
+        }
+        Transport peer = ensemble.impersonate(1);
+        long before = leader.applied();
+        byte[] password = new byte[Txn.OpenSession.PASSWORD_BYTES];
+        password[0] = 77;
+
+        peer.send(connectionTo(3, peer), new PeerMessage.Control(1, new Request.OpenSession(password, 10_000, "x")));
+        ensemble.tick();
+        ensemble.write(2, 0, 1);
+
+        assertThat(leader.applied() - before).isEqualTo(isBanned ? 1 : 2);
     }
 }

@@ -42,6 +42,31 @@ class MemberListTest {
     }
 
     @Test
+    void bannedMemberJoinsOnlyAfterAnOperatorAddedIt() {
+        Bench bench = Bench.establishedLeader().step(change(MemberChange.Kind.JOIN, 4));
+        commit(bench, 2).step(change(MemberChange.Kind.REMOVE, 4));
+        // The leader has removed the absent observer just before the operator's request, and asks once more after it.
+        commit(bench, 3).step(change(MemberChange.Kind.BAN, 4));
+        commit(bench, 4).step(change(MemberChange.Kind.REMOVE, 4)).step(change(MemberChange.Kind.JOIN, 4));
+        assertThat(bench.effects.has("refused an operator has removed member 4"))
+                .isTrue();
+        assertThat(logged(bench).text()).endsWith("\n4 BANNED\n");
+
+        bench.step(change(MemberChange.Kind.OBSERVE, 4));
+        commit(bench, 5).step(change(MemberChange.Kind.REMOVE, 4));
+        commit(bench, 6).step(change(MemberChange.Kind.JOIN, 4));
+
+        assertThat(logged(bench).has(4, Part.OBSERVER)).isTrue();
+    }
+
+    @Test
+    void lateJoinDoesNotUndoAPromotion() {
+        Bench bench = Bench.establishedLeader().step(change(MemberChange.Kind.ADD, 4));
+        commit(bench, 2).step(change(MemberChange.Kind.JOIN, 4));
+        assertThat(logged(bench).has(4, Part.JOINING)).isTrue();
+    }
+
+    @Test
     void nextChangeWaitsForTheLastOne() {
         Bench bench = Bench.establishedLeader().step(change(MemberChange.Kind.REMOVE, 1));
         assertThat(logged(bench).voters()).containsExactly(2, 3);
