@@ -64,6 +64,23 @@
       </activation>
       <dependencies>
         <dependency>
+          <groupId>io.micrometer</groupId>
+          <artifactId>micrometer-registry-prometheus</artifactId>
+          <version>${micrometer.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.awaitility</groupId>
+          <artifactId>awaitility</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>tools.jackson.dataformat</groupId>
+          <artifactId>jackson-dataformat-yaml</artifactId>
+          <version>${jackson3.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>io.quorate</groupId>
           <artifactId>quorate-recipe-tests</artifactId>
           <scope>test</scope>

@@ -35,4 +35,16 @@ public sealed interface ConfigEvent extends QuorateListener.Event {
             return Printable.describe(this);
         }
     }
+
+    /**
+     * A watcher has begun or ceased to refuse the newest configuration.
+     *
+     * @param refusing false once the newest configuration is valid, or the watcher is closed
+     */
+    record RefusalChanged(String family, boolean refusing) implements ConfigEvent {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 }

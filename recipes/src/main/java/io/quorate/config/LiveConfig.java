@@ -64,6 +64,9 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
     /** Why a listener has failed to apply the current snapshot. Confined to the callback executor. */
     private Optional<String> listenerFailure = Optional.empty();
 
+    /** Whether the client's listener knows of a refusal. Confined to the callback executor. */
+    private boolean isRefusing;
+
     private LiveConfig(RecipeHost host, ConfigSettings<T> settings) {
         super(host, "configuration", settings.name(), settings.keys().root());
         this.settings = settings;
@@ -134,6 +137,7 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
     @Override
     protected CompletableFuture<?> onClose() {
         callbacks().execute(() -> List.of(fallback, nextAttempt).forEach(Timer::cancel));
+        callbacks().execute(this::reportRefusal);
         sessionState.close();
         cutOff.cancel();
         status.ifPresent(StatusReporter::close);
@@ -272,6 +276,13 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
         }
     }
 
+    private void reportRefusal() {
+        if (isRefusing != (!isClosed() && rejection().isPresent())) {
+            isRefusing = !isRefusing;
+            context().emit(new ConfigEvent.RefusalChanged(QuorateListener.Event.familyOf(name()), isRefusing));
+        }
+    }
+
     /** Reports the decisions of the selector. */
     private final class Decisions implements ConfigSelector.Listener<T> {
 
@@ -323,6 +334,7 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
 
         @Override
         public void onDecided() {
+            reportRefusal();
             reportStatus();
         }
 

@@ -4,6 +4,7 @@ import io.quorate.QuorateListener;
 import io.quorate.internal.Printable;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /** An event of a scheduled job. A {@link QuorateListener} receives it. Later releases may add events. */
 public sealed interface JobEvent extends QuorateListener.Event {
@@ -31,6 +32,31 @@ public sealed interface JobEvent extends QuorateListener.Event {
      * lost run.
      */
     record Ended(String family, JobSnapshot.Run run) implements JobEvent {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
+
+    /**
+     * The next due time of a job has changed. Each instance that has started the job reports this.
+     *
+     * @param name the full name of the job
+     * @param nextDueAt empty if the job is paused or its schedule has ended
+     */
+    record Scheduled(String family, String name, Optional<Instant> nextDueAt) implements JobEvent {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
+
+    /**
+     * This instance has closed a job, and reports its due times no more.
+     *
+     * @param name the full name of the job
+     */
+    record Closed(String family, String name) implements JobEvent {
         @Override
         public String toString() {
             return Printable.describe(this);

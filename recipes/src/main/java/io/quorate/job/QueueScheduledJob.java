@@ -1,6 +1,7 @@
 package io.quorate.job;
 
 import io.quorate.Key;
+import io.quorate.QuorateListener;
 import io.quorate.SessionClosedException;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.job.JobSnapshot.Pause;
@@ -39,6 +40,9 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     /** The term of this instance, or its last one. Confined to the job's serial executor. */
     private @Nullable JobTerm term;
+
+    /** The last due time that the client's listener has received. Confined to the job's serial executor. */
+    private JobEvent.@Nullable Scheduled reported;
 
     QueueScheduledJob(RecipeContext context, String name, Schedule schedule, JobTask task, JobSettings settings) {
         super(context, KIND, name);
@@ -84,6 +88,20 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
         standby.look();
         if (term != null) {
             term.look();
+        }
+        if (job.context().hasListener() && !isClosed()) {
+            job.entry().seen().record().ifPresent(this::reportDueTime);
+        }
+    }
+
+    private void reportDueTime(JobRecord record) {
+        JobEvent.Scheduled next = new JobEvent.Scheduled(
+                QuorateListener.Event.familyOf(job.name()),
+                job.name(),
+                record.snapshot(0).nextDueAt());
+        if (!next.equals(reported)) {
+            reported = next;
+            job.context().emit(next);
         }
     }
 
@@ -219,6 +237,9 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
         CompletableFuture<Void> closed = election.closeAsync();
         job.serialExecutor().execute(() -> {
             standby.close();
+            if (reported != null) {
+                job.context().emit(new JobEvent.Closed(reported.family(), job.name()));
+            }
             if (term != null) {
                 term.close();
             }

@@ -66,4 +66,16 @@ public sealed interface LockEvent extends QuorateListener.Event {
             return Printable.describe(this);
         }
     }
+
+    /**
+     * A caller still waits for a lock. The client reports this every ten seconds while it has a session.
+     *
+     * @param waited the time since the call
+     */
+    record Waiting(String family, Duration waited) implements LockEvent {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 }

@@ -1,16 +1,20 @@
 package io.quorate.lease;
 
 import io.quorate.QuorateListener;
+import io.quorate.Subscription;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Reports one attempt to acquire a lock, and the end of its lease, to the user's listener. */
 final class LockObservation implements WaitQueue.Observer {
+
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     private final String family;
     private final RecipeContext events;
@@ -19,6 +23,7 @@ final class LockObservation implements WaitQueue.Observer {
     private volatile long begunNanos;
     private volatile long grantedNanos;
     private volatile boolean acquired;
+    private volatile Subscription nextReport = () -> {};
 
     private LockObservation(String family, RecipeContext events) {
         this.family = family;
@@ -39,6 +44,27 @@ final class LockObservation implements WaitQueue.Observer {
             begunNanos = session.ticker().nanos();
             ticker = session.ticker();
         }
+        nextReport.close();
+        scheduleReport(session);
+    }
+
+    private void scheduleReport(Session session) {
+        try {
+            nextReport = session.eventLoop().schedule(() -> reportWaiting(session), REPORT_INTERVAL);
+        } catch (RejectedExecutionException e) {
+            // The session has ended. The attempt fails, or begins again in the next one.
+        }
+        // Another thread may have ended the attempt before it could see this timer.
+        if (decided.get()) {
+            nextReport.close();
+        }
+    }
+
+    private void reportWaiting(Session session) {
+        if (!decided.get()) {
+            events.emit(new LockEvent.Waiting(family, since(begunNanos)));
+            scheduleReport(session);
+        }
     }
 
     @Override
@@ -46,6 +72,7 @@ final class LockObservation implements WaitQueue.Observer {
         if (!decided.compareAndSet(false, true) && !acquired) {
             return;
         }
+        nextReport.close();
         grantedNanos = nanos();
         acquired = true;
         events.emit(new LockEvent.Acquired(family, token, since(begunNanos), others));
@@ -67,6 +94,7 @@ final class LockObservation implements WaitQueue.Observer {
     @Override
     public void notGranted() {
         if (decided.compareAndSet(false, true)) {
+            nextReport.close();
             events.emit(new LockEvent.NotAcquired(family, since(begunNanos)));
         }
     }

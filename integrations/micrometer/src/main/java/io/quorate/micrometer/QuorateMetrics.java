@@ -1,5 +1,6 @@
 package io.quorate.micrometer;
 
+import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -7,6 +8,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.micrometer.core.instrument.distribution.TimeWindowMax;
 import io.quorate.QuorateListener;
 import io.quorate.SessionId;
 import io.quorate.breaker.BreakerEvent;
@@ -30,9 +32,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -55,6 +59,11 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
 
     private static final int MAX_EARLY = 1_000;
 
+    /** A caller reports its wait once in each window. The gauge forgets it after some windows without a report. */
+    private static final long WAIT_WINDOW_MILLIS = 10_000;
+
+    private static final int WAIT_WINDOWS = 3;
+
     /** Passes everything on to the registries of the application. */
     private final CompositeMeterRegistry meters = new CompositeMeterRegistry();
 
@@ -68,6 +77,9 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
     private final ReentrantLock lock = new ReentrantLock();
     private final List<Event> early = new ArrayList<>();
     private volatile boolean bound;
+
+    /** The clock of the first registry. */
+    private volatile Clock clock = Clock.SYSTEM;
 
     /**
      * Creates metrics without a registry, for a framework that calls {@link #bindTo}. They keep the first
@@ -87,6 +99,7 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
         try {
             meters.add(registry);
             if (!bound) {
+                clock = registry.config().clock();
                 Gauge.builder("quorate.session.connected", connected, Set::size)
                         .description("Sessions with a connection to the backend")
                         .register(meters);
@@ -135,13 +148,10 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
             record(operations.computeIfAbsent(ended.operation(), this::operationMeters), ended.result(), ended.took());
         } else if (event instanceof SessionEvent.Changed changed) {
             sessionChanged(changed);
-        } else if (event instanceof JobEvent.Started started) {
-            jobs.of(started.family()).late().record(started.late().isNegative() ? Duration.ZERO : started.late());
-        } else if (event instanceof JobEvent.Ended ended) {
-            record(
-                    jobs.of(ended.family()).runs(),
-                    ended.run().outcome(),
-                    ended.run().took());
+        } else if (event instanceof JobEvent ofJob) {
+            onJob(jobs.of(ofJob.family()), ofJob);
+        } else if (event instanceof ConfigEvent.RefusalChanged changed) {
+            add(configs.of(changed.family()).refused(), changed.refusing() ? 1 : -1);
         } else if (event instanceof ConfigEvent.Adopted adopted) {
             configs.of(adopted.family()).revision().set(adopted.revision());
         } else if (event instanceof ConfigEvent.Rejected rejected) {
@@ -153,11 +163,35 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
         }
     }
 
+    private void onJob(JobMeters job, JobEvent event) {
+        if (event instanceof JobEvent.Started started) {
+            job.late().record(started.late().isNegative() ? Duration.ZERO : started.late());
+        } else if (event instanceof JobEvent.Ended ended) {
+            JobSnapshot.Outcome outcome = ended.run().outcome();
+            record(job.runs(), outcome, ended.run().took());
+            if (outcome == JobSnapshot.Outcome.FAILED || outcome == JobSnapshot.Outcome.LOST) {
+                setToNow(job.lastFailure());
+            }
+        } else if (event instanceof JobEvent.Scheduled next) {
+            job.dueSeconds()
+                    .put(
+                            next.name(),
+                            next.nextDueAt()
+                                    .map(due -> (double) due.getEpochSecond())
+                                    .orElse(Double.POSITIVE_INFINITY));
+        } else if (event instanceof JobEvent.Closed closed) {
+            job.dueSeconds().remove(closed.name());
+        }
+    }
+
     private void onOwnershipOrBreaker(Event event) {
         if (event instanceof LockEvent.Acquired acquired) {
             LockMeters lock = locks.of(acquired.family());
             lock.acquired().record(acquired.waited());
             lock.active().incrementAndGet();
+        } else if (event instanceof LockEvent.Waiting waiting) {
+            locks.of(waiting.family()).waitingSeconds().record((double)
+                    waiting.waited().toSeconds());
         } else if (event instanceof LockEvent.NotAcquired missed) {
             locks.of(missed.family()).notAcquired().record(missed.waited());
         } else if (event instanceof LockEvent.Released released) {
@@ -169,6 +203,7 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
         } else if (event instanceof LeadershipEvent.Ended ended) {
             LeaderMeters leadership = leaderships.of(ended.family());
             add(leadership.active(), -1);
+            noteIfLost(leadership.lastLoss(), ended.cause());
             Counter terms = leadership.terms().get(ended.cause());
             if (terms != null) {
                 terms.increment();
@@ -201,6 +236,18 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
         LockMeters lock = locks.of(family);
         add(lock.active(), -1);
         record(lock.held(), end, held);
+        noteIfLost(lock.lastLoss(), end);
+    }
+
+    private void noteIfLost(AtomicLong lastLoss, LossCause end) {
+        if (end != LossCause.RELEASED && end != LossCause.SESSION_CLOSED) {
+            setToNow(lastLoss);
+        }
+    }
+
+    /** Notes the time of a rare event. An alert on a counter would miss an event before the counter's first scrape. */
+    private void setToNow(AtomicLong epochSeconds) {
+        epochSeconds.set(TimeUnit.MILLISECONDS.toSeconds(clock.wallTime()));
     }
 
     /** Changes a count, which does not fall below zero: the event of the beginning may have been dropped. */
@@ -217,7 +264,13 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
 
     // ---------------------------------------------------------------- the meters of each recipe
 
-    private record LockMeters(Timer acquired, Timer notAcquired, Map<LossCause, Timer> held, AtomicLong active) {}
+    private record LockMeters(
+            Timer acquired,
+            Timer notAcquired,
+            Map<LossCause, Timer> held,
+            AtomicLong active,
+            AtomicLong lastLoss,
+            TimeWindowMax waitingSeconds) {}
 
     private LockMeters lockMeters(String lock) {
         Tags tags = Tags.of("lock", lock);
@@ -229,37 +282,55 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
                 each(
                         EnumSet.allOf(LossCause.class),
                         end -> timer("quorate.lock.held", "Time that locks were held", tags.and("end", end))),
-                gauge("quorate.lock.active", "Locks that this instance holds", tags));
+                gauge("quorate.lock.active", "Locks that this instance holds", tags),
+                gauge("quorate.lock.last.loss.seconds", "Unix time of the last loss of a lock", tags),
+                gauge(
+                        "quorate.lock.waiting.seconds",
+                        "Longest wait of a caller that still waits",
+                        tags,
+                        new TimeWindowMax(clock, WAIT_WINDOW_MILLIS, WAIT_WINDOWS),
+                        TimeWindowMax::poll));
     }
 
-    private record LeaderMeters(AtomicLong active, Map<LossCause, Counter> terms) {}
+    private record LeaderMeters(AtomicLong active, AtomicLong lastLoss, Map<LossCause, Counter> terms) {}
 
     private LeaderMeters leaderMeters(String leadership) {
         Tags tags = Tags.of("leadership", leadership);
         return new LeaderMeters(
                 gauge("quorate.leader", "Whether this instance leads", tags),
+                gauge("quorate.leader.last.loss.seconds", "Unix time of the last loss of a leadership", tags),
                 each(
                         EnumSet.allOf(LossCause.class),
                         end -> counter("quorate.leader.terms", "Terms that have ended", tags.and("end", end))));
     }
 
-    private record JobMeters(Timer late, Map<JobSnapshot.Outcome, Timer> runs) {}
+    private record JobMeters(
+            Timer late, AtomicLong lastFailure, Map<String, Double> dueSeconds, Map<JobSnapshot.Outcome, Timer> runs) {}
 
     private JobMeters jobMeters(String job) {
-        Tags tags = Tags.of("job", job);
+        // Prometheus uses the label "job" for the application, and would rename a tag of that name.
+        Tags tags = Tags.of("job.name", job);
         return new JobMeters(
                 timer("quorate.job.late", "Time from the due time to the start of a run", tags),
+                gauge("quorate.job.last.failure.seconds", "Unix time of the last failed or lost run", tags),
+                gauge(
+                        "quorate.job.next.due.seconds",
+                        "Unix time at which the next run is due",
+                        tags,
+                        new ConcurrentHashMap<String, Double>(),
+                        due -> due.values().stream().min(Double::compare).orElse(Double.NaN)),
                 each(
                         EnumSet.complementOf(EnumSet.of(JobSnapshot.Outcome.RUNNING)),
                         outcome -> timer("quorate.job.run", "Duration of runs", tags.and("outcome", outcome))));
     }
 
-    private record ConfigMeters(AtomicLong revision, Counter rejections) {}
+    private record ConfigMeters(AtomicLong revision, AtomicLong refused, Counter rejections) {}
 
     private ConfigMeters configMeters(String config) {
         Tags tags = Tags.of("config", config);
         return new ConfigMeters(
                 gauge("quorate.config.revision", "Revision of the current configuration", tags),
+                gauge("quorate.config.refused", "Watchers that refuse the newest configuration", tags),
                 counter("quorate.config.rejections", "Configurations that were refused", tags));
     }
 
@@ -315,11 +386,11 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
     }
 
     private AtomicLong gauge(String name, String description, Tags tags) {
-        AtomicLong value = new AtomicLong();
-        Gauge.builder(name, value, AtomicLong::get)
-                .description(description)
-                .tags(tags)
-                .register(meters);
+        return gauge(name, description, tags, new AtomicLong(), AtomicLong::get);
+    }
+
+    private <T> T gauge(String name, String description, Tags tags, T value, ToDoubleFunction<T> read) {
+        Gauge.builder(name, value, read).description(description).tags(tags).register(meters);
         return value;
     }
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MockClock;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.Bytes;
 import io.quorate.QuorateListener.Event;
@@ -50,7 +52,8 @@ final class QuorateMetricsTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `(quorate[a-z.]+)` \\| (\\w+) \\| ([^|]*) \\|");
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private final MeterRegistry registry = new SimpleMeterRegistry();
+    private final MockClock clock = new MockClock();
+    private final MeterRegistry registry = new SimpleMeterRegistry(SimpleConfig.DEFAULT, clock);
     private final QuorateMetrics metrics = new QuorateMetrics(registry);
 
     @Test
@@ -229,6 +232,40 @@ final class QuorateMetricsTest {
         early.bindTo(late);
 
         assertThat(late.get("quorate.leader").gauge().value()).isEqualTo(1);
+    }
+
+    @Test
+    void longestWaitIsShownUntilItsReportsEnd() {
+        metrics.onEvent(new LockEvent.Waiting("orders", Duration.ofSeconds(70)));
+        clock.addSeconds(15);
+        metrics.onEvent(new LockEvent.Waiting("orders", Duration.ofSeconds(10)));
+        assertThat(gauge("quorate.lock.waiting.seconds")).isEqualTo(70);
+
+        clock.addSeconds(30);
+
+        assertThat(gauge("quorate.lock.waiting.seconds")).isZero();
+    }
+
+    @Test
+    void shutdownIsNoLoss() {
+        clock.addSeconds(100);
+        metrics.onEvent(new LeadershipEvent.Ended("billing", 1, SECOND, LossCause.DEADLINE_PASSED));
+        clock.addSeconds(100);
+        metrics.onEvent(new LeadershipEvent.Ended("billing", 2, SECOND, LossCause.RELEASED));
+        metrics.onEvent(new LeadershipEvent.Ended("billing", 3, SECOND, LossCause.SESSION_CLOSED));
+
+        assertThat(gauge("quorate.leader.last.loss.seconds")).isEqualTo(100);
+    }
+
+    @Test
+    void familyOfJobsShowsItsEarliestDueTime() {
+        metrics.onEvent(new JobEvent.Scheduled("report", "report/a", Optional.of(Instant.ofEpochSecond(5))));
+        metrics.onEvent(new JobEvent.Scheduled("report", "report/b", Optional.of(Instant.ofEpochSecond(9))));
+        assertThat(gauge("quorate.job.next.due.seconds")).isEqualTo(5);
+
+        metrics.onEvent(new JobEvent.Closed("report", "report/a"));
+
+        assertThat(gauge("quorate.job.next.due.seconds")).isEqualTo(9);
     }
 
     private double gauge(String name) {

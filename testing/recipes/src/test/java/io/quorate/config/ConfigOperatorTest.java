@@ -140,8 +140,11 @@ final class ConfigOperatorTest extends RecipeContract {
                 .filteredOn(ConfigEvent.class::isInstance)
                 .containsExactly(
                         new ConfigEvent.Rejected(NAME, invalid, -1, "min is above max"),
+                        new ConfigEvent.RefusalChanged(NAME, true),
                         new ConfigEvent.Adopted(NAME, valid, Origin.BACKEND),
-                        new ConfigEvent.Rejected(NAME, later, valid, "min is above max"))
+                        new ConfigEvent.RefusalChanged(NAME, false),
+                        new ConfigEvent.Rejected(NAME, later, valid, "min is above max"),
+                        new ConfigEvent.RefusalChanged(NAME, true))
                 .allMatch(event -> event.toString().contains(NAME));
         assertThat(watcher.current().loadedAt()).isEqualTo(NOON);
         assertThat(watcher.current().toString()).contains("Limits[min=1, max=2]");

@@ -65,6 +65,20 @@ final class LockEventTest extends ModelClients {
                                 assertThat(event).extracting("token", "waiters").containsExactly(second.token(), 2));
     }
 
+    @Test
+    void listenerLearnsOfAWaitUntilItEnds() throws InterruptedException {
+        open("a").lock(NAME).acquire();
+
+        assertThat(openObserved().lock(NAME).tryAcquire(Duration.ofSeconds(25))).isEmpty();
+        time().advance(MINUTE);
+
+        assertThat(events)
+                .containsExactly(
+                        new LockEvent.Waiting("orders", Duration.ofSeconds(10)),
+                        new LockEvent.Waiting("orders", Duration.ofSeconds(20)),
+                        new LockEvent.NotAcquired("orders", Duration.ofSeconds(25)));
+    }
+
     private Quorate openObserved() {
         return open(
                 "observed",

@@ -131,6 +131,7 @@ final class JobTermTest extends JobContract {
         assertThat(runs).extracting(Run::outcome).containsExactly(Outcome.SKIPPED, Outcome.SUCCEEDED);
         assertThat(runs.get(1).took()).isBetween(Duration.ofMillis(3_000), Duration.ofMillis(3_100));
         assertThat(events)
+                .filteredOn(event -> !(event instanceof JobEvent.Scheduled))
                 .containsExactly(
                         new JobEvent.Started(
                                 "billing", minute(1), log.last().run.token(), Duration.ofSeconds(2)),
