@@ -126,8 +126,7 @@ public final class ClusterRecovery implements AutoCloseable {
         isUsed = true;
         try {
             survivor.continueAt(
-                    index,
-                    MemberAudit.ofRecovery(new MemberAudit.Operator(operator, reason), member(), revision(), index));
+                    index, MemberAudit.ofRecovery(new MemberAudit.Operator(operator, reason), survivor, index));
             return index;
         } catch (IOException | StorageException e) {
             throw DataDirectoryException.translate(e);

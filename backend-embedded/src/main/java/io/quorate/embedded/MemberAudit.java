@@ -1,6 +1,7 @@
 package io.quorate.embedded;
 
 import io.quorate.Op;
+import io.quorate.embedded.member.Survivor;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.recipe.AuditLog;
@@ -59,10 +60,10 @@ final class MemberAudit {
     }
 
     /** Returns the record of a recovery that continues at an index. */
-    static Op.Create ofRecovery(Operator operator, int member, long revision, long index) {
+    static Op.Create ofRecovery(Operator operator, Survivor survivor, long index) {
         return operator.logOf("recovery")
-                .action("recover", "a new cluster from member " + member)
-                .replacing("the old cluster, and all its writes after revision " + revision)
-                .toOperation(index);
+                .action("recover", "a new cluster from member " + survivor.id())
+                .replacing("the old cluster, and all its writes after revision " + survivor.highestRevision())
+                .toOperation(index, survivor::children);
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.Subscription;
 import io.quorate.breaker.CircuitBreaker.Authority;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.breaker.CircuitBreaker.State;
+import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.Timer;
 import io.quorate.spi.Session;
 import java.time.Duration;
@@ -433,6 +434,18 @@ final class Circuit {
             return beforeTransition != null && state.isClosed() ? State.OPEN : null;
         }
         return proposal == state.state() && !state.equals(beforeTransition) ? null : proposal;
+    }
+
+    /** Describes the state to share for the audit log, if a manual transition changes it. */
+    @Nullable
+    AuditedAction manualTransition() {
+        State from = shared.circuitState().state();
+        return beforeTransition == null || proposal == from
+                ? null
+                : watch.context()
+                        .auditLog()
+                        .action("breaker transition", name + ": " + proposal)
+                        .replacing(from.name());
     }
 
     RecentCalls recentCalls() {

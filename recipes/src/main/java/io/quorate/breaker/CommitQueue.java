@@ -1,12 +1,11 @@
 package io.quorate.breaker;
 
-import io.quorate.Commit;
-import io.quorate.recipe.Failures;
 import io.quorate.recipe.SerialExecutor;
-import io.quorate.spi.Session;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +16,7 @@ final class CommitQueue {
 
     private static final int MAX_IN_FLIGHT = 4;
 
-    private record Request(Session session, Commit commit, Consumer<@Nullable Throwable> onEnd) {}
+    private record Request(Supplier<CompletableFuture<?>> commit, Consumer<@Nullable Throwable> onEnd) {}
 
     private final SerialExecutor serial = new SerialExecutor("the commits of circuit breakers", Runnable::run);
 
@@ -26,9 +25,9 @@ final class CommitQueue {
     private int inFlight;
 
     /** Commits after the earlier requests, and reports the failure or null. Do not hold the breakers' lock. */
-    void add(Session session, Commit commit, Consumer<@Nullable Throwable> onEnd) {
+    void add(Supplier<CompletableFuture<?>> commit, Consumer<@Nullable Throwable> onEnd) {
         serial.execute(() -> {
-            waiting.add(new Request(session, commit, onEnd));
+            waiting.add(new Request(commit, onEnd));
             sendNext();
         });
     }
@@ -39,7 +38,7 @@ final class CommitQueue {
         }
         Request request = waiting.remove();
         inFlight++;
-        Failures.commit(request.session(), request.commit()).whenComplete((done, failure) -> {
+        request.commit().get().whenComplete((done, failure) -> {
             serial.execute(() -> {
                 inFlight--;
                 sendNext();

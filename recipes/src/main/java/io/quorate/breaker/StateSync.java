@@ -6,6 +6,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.breaker.CircuitBreaker.State;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.Failures;
 import io.quorate.spi.Session;
 import java.time.Duration;
@@ -71,11 +72,12 @@ final class StateSync {
         watch.quota().settle(windowKey, isPublished);
         watch.setOwner(this, isPublished || permits.isHeld());
         if (circuit.isDue(retryNanos, now)) {
-            proposal(entries, shared)
-                    .or(() -> permits.removal(entries, shared))
+            Optional<Commit.Builder> proposal = proposal(entries, shared);
+            AuditedAction action = proposal.isPresent() ? circuit.manualTransition() : null;
+            proposal.or(() -> permits.removal(entries, shared))
                     .or(() -> circuit.options().enabled() ? stateChange(entries, shared, now) : Optional.empty())
                     .or(() -> windowChange(entries, shared.circuitState()))
-                    .ifPresentOrElse(commit -> send(commit, entries), () -> refusedSinceNanos = NOT_SET);
+                    .ifPresentOrElse(commit -> send(commit, action, entries), () -> refusedSinceNanos = NOT_SET);
         }
     }
 
@@ -176,14 +178,18 @@ final class StateSync {
 
     // ---------------------------------------------------------------- commits
 
-    private void send(Commit.Builder commit, BreakerEntries entries) {
+    private void send(Commit.Builder commit, @Nullable AuditedAction action, BreakerEntries entries) {
         isCommitting = true;
         long revision = entries.revision();
         Commit built = commit.build();
         Consumer<@Nullable Throwable> onEnd =
                 failure -> watch.lock().run(() -> onCommitted(entries.root(), revision, failure));
         // The commit may fail at once, and the circuit is in the middle of a step.
-        watch.lock().afterRelease(() -> watch.commits().add(session, built, onEnd));
+        watch.lock()
+                .afterRelease(() -> watch.commits()
+                        .add(
+                                () -> action == null ? Failures.commit(session, built) : action.commit(session, built),
+                                onEnd));
     }
 
     private void onCommitted(Key root, long revisionBefore, @Nullable Throwable failure) {

@@ -47,7 +47,7 @@ public final class AuditLog {
     private static final String HEADING = "quorate audit record 1";
     private static final String TIME = "time";
 
-    /** A name begins with a rising number, which keeps the order when a restore creates many records at once. */
+    /** A name begins with a rising number, which keeps the order when a restore creates old records again. */
     private static final Pattern NAME = Pattern.compile("[0-9]{12}-.*");
 
     private static final int DIGITS = 12;
@@ -121,21 +121,23 @@ public final class AuditLog {
                 .thenApply(Listing::keys)
                 .exceptionally(failure -> List.of())
                 .thenApply(keys -> {
-                    List<Key> oldest = keys.subList(0, Math.max(0, keys.size() - MAX_RECORDS + 1));
+                    List<Key> oldest = keys.stream()
+                            .sorted(Comparator.comparingLong(AuditLog::numberOf))
+                            .limit(Math.max(0, keys.size() - MAX_RECORDS + 1))
+                            .toList();
                     delete(session, oldest, session.capabilities().maxCommitSize());
                     return keyAfter(keys, session.id().toString());
                 });
     }
 
     Key keyAfter(List<Key> present, String writer) {
-        long last = present.stream()
-                .map(Key::name)
-                .filter(NAME.asMatchPredicate())
-                .mapToLong(name -> Long.parseLong(name.substring(0, DIGITS)))
-                .max()
-                .orElse(0);
+        long last = present.stream().mapToLong(AuditLog::numberOf).max().orElse(0);
         long number = Math.min(last + 1, MAX_NUMBER);
         return parent().child(String.format(Locale.ROOT, "%012d-%s-%d", number, writer, written.incrementAndGet()));
+    }
+
+    private static long numberOf(Key key) {
+        return NAME.matcher(key.name()).matches() ? Long.parseLong(key.name().substring(0, DIGITS)) : 0;
     }
 
     /** These commits are not part of the action, which must not fail if another writer deletes the same records. */

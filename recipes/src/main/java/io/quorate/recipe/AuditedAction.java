@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.slf4j.Logger;
 
 /**
@@ -105,9 +106,10 @@ public final class AuditedAction {
      * Returns the operation that creates the record, for a tool that changes a backend's files without a session.
      *
      * @param id a number that no other call for this backend uses
+     * @param children lists the keys directly below a key
      */
-    public Op.Create toOperation(long id) {
-        return creation(audit.keyAfter(List.of(), Long.toString(id)));
+    public Op.Create toOperation(long id, Function<Key, List<Key>> children) {
+        return creation(audit.keyAfter(children.apply(audit.parent()), Long.toString(id)));
     }
 
     private CompletableFuture<Boolean> write(Session session) {

@@ -1,5 +1,6 @@
 package io.quorate.embedded.member;
 
+import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.embedded.log.CorruptStorageException;
 import io.quorate.embedded.log.DataDirLostException;
@@ -136,6 +137,11 @@ public final class Survivor implements Closeable {
     /** Returns the largest revision that a client has seen in the survivor's state. */
     public long highestRevision() {
         return highestRevision;
+    }
+
+    /** Lists the keys directly below a key. */
+    public List<Key> children(Key parent) {
+        return RecoveredState.children(state, parent);
     }
 
     /** Returns the time of the last write, in milliseconds of a leader's clock; 0 if none is known. */

@@ -3,11 +3,14 @@ package io.quorate.embedded.tree;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
+import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.embedded.zab.Roster;
 import io.quorate.spi.Generation;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +83,20 @@ public final class RecoveredState {
         StateMachine continued = new StateMachine(index, tree, new SessionTable(), roster);
         continued.checkInvariants();
         return continued;
+    }
+
+    /** Lists the children of a node, without those whose names only a ZooKeeper client can use. */
+    public static List<Key> children(StateMachine state, Key parent) {
+        List<Key> keys = new ArrayList<>();
+        Znode node = state.tree.find(parent.toString());
+        for (Znode child = node == null ? null : node.firstChild(); child != null; child = child.next) {
+            try {
+                keys.add(parent.child(child.name));
+            } catch (InvalidKeyException e) {
+                // Another program has created this node.
+            }
+        }
+        return keys;
     }
 
     /** Creates a missing node with its parents. */

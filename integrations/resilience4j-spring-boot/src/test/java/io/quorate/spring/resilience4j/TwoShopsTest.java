@@ -9,6 +9,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.AuditRecord;
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.support.Gate;
@@ -211,6 +212,12 @@ final class TwoShopsTest {
                 .isEqualTo("FORCED_OPEN");
         awaitBoth("mail", State.FORCED_OPEN);
         close("mail");
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(
+                                one.getBean(Quorate.class).admin().auditLog().join())
+                        .filteredOn(record -> record.target().startsWith("mail"))
+                        .extracting(AuditRecord::action)
+                        .contains("breaker override", "breaker clear"));
     }
 
     @Test

@@ -12,7 +12,9 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.Quorate;
+import io.quorate.Watcher;
 import io.quorate.barrier.DistributedCountDownLatch;
+import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.job.ScheduledJob;
@@ -27,6 +29,7 @@ import io.quorate.testing.RecipeContract;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -59,7 +62,8 @@ public abstract class AuditContract extends RecipeContract {
     private void fill(Quorate client, Key parent) {
         for (int from = 0; from < AuditLog.MAX_RECORDS; from += 50) {
             Commit.Builder commit = Commit.builder();
-            IntStream.range(from, from + 50).forEach(i -> commit.create(parent.child("old-" + i), Bytes.utf8("?")));
+            IntStream.range(from, from + 50)
+                    .forEach(i -> commit.create(parent.child("000000000000-" + i), Bytes.utf8("?")));
             await(client.commitAsync(commit.build()));
         }
     }
@@ -133,6 +137,17 @@ public abstract class AuditContract extends RecipeContract {
                 .hasSize(AuditLog.MAX_RECORDS)
                 .filteredOn(record -> record.action().equals("evict"))
                 .hasSize(7);
+    }
+
+    @Test
+    void restoredOldRecordsAreDeletedBeforeNewerOnes() {
+        Quorate shop = open("shop");
+        await(ana(shop).evict(holder(shop, "first")));
+        fill(shop, OPERATORS);
+
+        await(ana(shop).evict(holder(shop, "second")));
+
+        assertThat(records(shop)).extracting(AuditRecord::target).contains("/locks/first", "/locks/second");
     }
 
     @Test
@@ -212,6 +227,25 @@ public abstract class AuditContract extends RecipeContract {
             assertThat(await(ana(open(refusing, options("tool"))).evict(holder(shop, "lock-" + refusal.getMessage()))))
                     .isTrue();
         }
+    }
+
+    @Test
+    void manualTransitionOfABreakerIsRecorded() {
+        Quorate shop = open("shop");
+        CircuitBreaker bank = shop.circuitBreaker("bank");
+        Watcher<SortedMap<Key, Entry>> log = shop.watch(AuditLog.ROOT);
+        await(CircuitBreaker.connect(shop));
+        CompletableFuture<Boolean> written = new CompletableFuture<>();
+        log.onChange(change -> {
+            if (!change.after().isEmpty()) {
+                written.complete(true);
+            }
+        });
+
+        bank.transitionTo(CircuitBreaker.State.OPEN);
+
+        await(written);
+        assertThat(records(shop)).extracting(AuditRecord::target).containsExactly(bank.name() + ": OPEN");
     }
 
     @Test
