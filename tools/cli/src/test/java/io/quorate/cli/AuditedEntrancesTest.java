@@ -1,17 +1,21 @@
 package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.Admin;
 import io.quorate.AuditRecord;
+import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
+import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.EnsembleMemberMXBean;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.inspector.Inspector;
 import io.quorate.inspector.InspectorOptions;
+import io.quorate.queue.TaskQueue;
 import io.quorate.support.Gate;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -102,7 +106,7 @@ final class AuditedEntrancesTest {
         command("job resume", "report");
         command("job pause", "report");
         command("job run", "report");
-        command("breaker override", "bank", "forced-open");
+        command("breaker override", "bank", "forced-open", "--new");
         command("breaker clear", "bank");
         command("config publish", "limits", "cart=2");
         command("config apply", "limits", Files.writeString(directory.resolve("limits.properties"), "cart=3"));
@@ -110,8 +114,14 @@ final class AuditedEntrancesTest {
         command("config promote", "limits", canary());
         canary();
         command("config withdraw", "limits");
-        command("config delete", "limits", "--force");
-        // B
+        command("config delete", "limits", "--force", "--save-in", directory);
+        TaskQueue mails = TaskQueue.builder("mails").maxDeliveries(1).build(shop);
+        mails.put(Bytes.utf8("hello"));
+        command("task retry", "mails", setAside(mails));
+        command("task discard", "mails", setAside(mails), "--save-in", directory);
+        try (Quorate other = Quorate.open(member.backend())) {
+            command("session end", sessionOf(other));
+        }
         command("member", "observe", 2, "127.0.0.1:1", "--config", settings);
         command("member", "remove", 2, "--config", settings);
         assertThat(shop.admin().auditLog().join().get(0).statedClient()).contains("with the cluster key");
@@ -134,6 +144,8 @@ final class AuditedEntrancesTest {
                 .configValues(true)
                 .configCheckTimeout(LIMIT)
                 .build();
+        CircuitBreaker.overrideByName(
+                shop, "report", CircuitBreaker.ManualOverride.disabled("new", Duration.ofDays(1)));
         long token = shop.lock("orders").acquire().token();
         try (Inspector page = Inspector.start(shop, options);
                 Quorate other = Quorate.open(member.backend())) {
@@ -208,6 +220,14 @@ final class AuditedEntrancesTest {
     private static SessionId sessionOf(Quorate client) throws InterruptedException {
         client.lock("other").acquire();
         return client.context().session().join().id();
+    }
+
+    private static String setAside(TaskQueue queue) throws InterruptedException {
+        queue.take(LIMIT).close();
+        return await().atMost(LIMIT)
+                .until(() -> queue.view().setAside(), tasks -> !tasks.isEmpty())
+                .get(0)
+                .id();
     }
 
     private long canary() throws InterruptedException {

@@ -243,15 +243,15 @@ final class ConfigEditingTest {
         }
         try (Rollouts rollouts = new Rollouts(operator)) {
             for (int i = 0; i < Rollouts.MAX_ROLLOUTS; i++) {
-                rollouts.begin("c" + i, update, slow, WAIT_LIMIT);
+                rollouts.begin(operator.configPublisher("c" + i), update, slow, WAIT_LIMIT);
             }
-            assertThatThrownBy(() -> rollouts.begin("c16", update, slow, WAIT_LIMIT))
+            assertThatThrownBy(() -> rollouts.begin(operator.configPublisher("c16"), update, slow, WAIT_LIMIT))
                     .hasMessageContaining("16 rollouts are running");
 
             operator.configPublisher("c3").withdrawCanary();
             await().atMost(WAIT_LIMIT)
                     .until(() -> rollouts.latest("c3").orElseThrow().describe().containsValue("withdrawn"));
-            rollouts.begin("c16", update, slow, WAIT_LIMIT);
+            rollouts.begin(operator.configPublisher("c16"), update, slow, WAIT_LIMIT);
             assertThat(rollouts.latest("c3")).isEmpty();
             assertThat(rollouts.latest("c0")).isPresent();
         }
