@@ -154,6 +154,10 @@ final class Renewal {
         defersNodes = true;
     }
 
+    boolean defersNodes() {
+        return defersNodes;
+    }
+
     /** Begins to renew the session. */
     void start() {
         write();

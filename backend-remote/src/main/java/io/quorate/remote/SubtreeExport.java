@@ -102,6 +102,10 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
             return;
         }
         isWatching = true;
+        if (context.renewal().defersNodes()) {
+            // A backup needs the access list of slot 0, and afterwards the revision of a write to it.
+            context.restoreLayout(this);
+        }
         context.watches().register(this);
         context.watches().install(this);
         // The servers replace "the creator" in the adapter's list by its identities.

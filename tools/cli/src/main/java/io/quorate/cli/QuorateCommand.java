@@ -344,9 +344,10 @@ public final class QuorateCommand implements Runnable {
 
     /** Returns a client without a session, because a namespace refuses sessions during a restore or a move. */
     Quorate openLazily() {
+String backendUri = access.creates() || access == Access.MOVING ? uri() : Uris.deferringSetup(uri());
         Credentials given = credentials.with(environment);
         Quorate quorate =
-                given.isEmpty() ? builder().openLazily(uri()) : builder().openLazily(backend(uri(), given));
+                given.isEmpty() ? builder().openLazily(backendUri) : builder().openLazily(backend(backendUri, given));
         announce(quorate.admin().placeName());
         return quorate;
     }
