@@ -414,9 +414,10 @@ public final class ZooKeeperOptions {
         }
 
         /**
-         * Sets whether the first commit or backup creates the namespace and the adapter's own nodes, instead of the first
-         * session. It is meant for tools that only read, which then leave nothing behind after a mistyped namespace.
-         * While the nodes are missing, a snapshot may report an older revision than the ensemble's. The default is false.
+         * Sets whether the first commit or backup creates the namespace and the adapter's own nodes, instead of the
+         * first session. It is meant for tools that only read, which then leave nothing behind after a mistyped
+         * namespace. While the nodes are missing, a snapshot may report an older revision than the ensemble's. The
+         * default is false.
          */
         public Builder deferSetup(boolean value) {
             this.deferSetup = value;

@@ -344,7 +344,7 @@ public final class QuorateCommand implements Runnable {
 
     /** Returns a client without a session, because a namespace refuses sessions during a restore or a move. */
     Quorate openLazily() {
-String backendUri = access.creates() || access == Access.MOVING ? uri() : Uris.deferringSetup(uri());
+        String backendUri = access.creates() || access == Access.MOVING ? uri() : Uris.deferringSetup(uri());
         Credentials given = credentials.with(environment);
         Quorate quorate =
                 given.isEmpty() ? builder().openLazily(backendUri) : builder().openLazily(backend(backendUri, given));

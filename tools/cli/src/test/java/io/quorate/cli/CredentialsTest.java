@@ -116,7 +116,7 @@ final class CredentialsTest {
                 "QUORATE_CLI_TLS_CERT", ec.resolve("tls.crt").toString(),
                 "QUORATE_CLI_TLS_KEY", ec.resolve("pkcs8.key").toString(),
                 "QUORATE_CLI_TLS_CA", ec.resolve("ca.crt").toString());
-        runWith(files, 0, uri, "tree", "/");
+        runWith(files, 0, uri, "tree", "--allow-empty-namespace");
 
         String impatient = uri + "?connectionTimeout=1s";
         assertThat(runWith(files, FAILED, impatient, "who", "--tls-ca", rsa.resolve("ca.crt")))

@@ -156,10 +156,9 @@ final class Actions {
         try (Watcher<SortedMap<String, BreakerSnapshot>> all = quorate.admin().watchCircuitBreakers()) {
             BreakerSnapshot breaker =
                     all.await(quorate.context().operationTimeout()).get(name);
-            if (breaker == null) {
-                throw new IllegalArgumentException("no instance has made calls through " + name + " lately");
-            }
-            return breaker.override().map(override -> override.mode() + ": " + override.reason());
+            return Optional.ofNullable(breaker)
+                    .flatMap(BreakerSnapshot::override)
+                    .map(override -> override.mode() + ": " + override.reason());
         }
     }
 

@@ -200,6 +200,7 @@ final class InspectorPageTest {
         show("section=LOCK&item=orders");
         await().atMost(WAIT_LIMIT).until(() -> !browser.findElements(evict).isEmpty());
         browser.findElement(evict).click();
+        awaitText("dialog", "embedded:, namespace /");
         browser.findElement(By.name("operator")).sendKeys("<b>ana");
         browser.findElement(By.name("reason")).sendKeys("it hangs");
         browser.findElement(By.name("confirmed")).sendKeys("orders\n");

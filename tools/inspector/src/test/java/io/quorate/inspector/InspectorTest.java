@@ -487,6 +487,7 @@ final class InspectorTest {
 
     @Test
     void unconfirmedActionMayHaveHappened() throws Exception {
+        ana.scheduledJob("report", after -> Optional.empty(), run -> {}).pause("creates the job");
         // The reply to each change is lost.
         Backend backend = observed((call, result) -> call.startsWith("commit") ? new CompletableFuture<>() : result);
         Quorate.Builder impatient = Quorate.builder().operationTimeout(Duration.ofMillis(100));
