@@ -376,9 +376,11 @@ public final class Admin implements RecipeHost {
      * those of one revision. Sessions, and the locks and other entries that they own, are not in a backup.
      *
      * <p>The file contains the secrets of configurations, so only its owner may read it. It appears under its name when
-     * it is complete and durable. Until then its directory needs room for two such files.
+     * it is complete and durable. Until then its directory needs room for two such files. A replaced backup stays as
+     * {@code FILE.previous}.
      *
-     * @throws TransferRefusedException if the file exists and its loss is not confirmed
+     * @throws TransferRefusedException if the source or the file {@linkplain io.quorate.backup.Doubt looks wrong}, or
+     *     the file exists and its replacement is not confirmed
      * @throws QuorateException if the backend does not serve
      */
     public BackupSummary backup(Path file, BackupOptions options) throws IOException, InterruptedException {
@@ -405,12 +407,15 @@ public final class Admin implements RecipeHost {
      * machine's clock must be right.
      *
      * <p>The sessions of all clients in the namespace end. New ones are refused until the restore is complete, which is
-     * no earlier than the {@linkplain BackupOptions.Builder#longestSessionTimeout longest session timeout}. If it fails
-     * or is killed, call it again with a client that was {@linkplain Quorate.Builder#openLazily(String) opened lazily}.
-     * The restore leaves a small note beside the file.
+     * no earlier than the {@linkplain BackupOptions.Builder#longestSessionTimeout longest session timeout}. That wait
+     * comes first. Entries that the restore replaces are then {@linkplain RestoreResult#replaced saved}. After an
+     * interrupt or a failure up to that point, the namespace is as it was. After a later one or a kill, call this
+     * method again or {@linkplain #cancelRestore cancel}, with a client that was
+     * {@linkplain Quorate.Builder#openLazily(String) opened lazily}. The restore leaves a small note beside the file.
      *
      * @throws DamagedBackupException if the file is not intact; nothing was written
-     * @throws TransferRefusedException if the namespace is not empty, or a loss is not confirmed
+     * @throws TransferRefusedException if the namespace is not empty, a place {@linkplain io.quorate.backup.Doubt looks
+     *     wrong}, or a loss is not confirmed
      * @throws QuorateException if the backend does not serve
      */
     public RestoreResult restore(Path file, BackupOptions options) throws IOException, InterruptedException {
@@ -423,12 +428,14 @@ public final class Admin implements RecipeHost {
      *
      * <p>The sessions of all clients end, and the target opens when their leases have ended. The source keeps its
      * entries, but refuses clients with {@link BackendUnavailableException.Reason#MOVED} and the new place. If the move
-     * fails, the source serves again. If it is killed, call it again or {@linkplain #cancelMove cancel} it, with a
-     * client that was {@linkplain Quorate.Builder#openLazily(String) opened lazily}.
+     * fails or is interrupted, the source serves again. If it is killed, call it again or
+     * {@linkplain #cancelMove(Backend) cancel} it, with a client that was
+     * {@linkplain Quorate.Builder#openLazily(String) opened lazily}.
      *
      * @param uri the target; the clients of the source learn it without its user and its parameters
      * @throws IOException if the directory for temporary files has no room for two backups
-     * @throws TransferRefusedException if the target is not empty, or a loss is not confirmed
+     * @throws TransferRefusedException if the target is not empty, a place {@linkplain io.quorate.backup.Doubt looks
+     *     wrong}, or a loss is not confirmed
      * @throws QuorateException if a backend does not serve
      */
     public RestoreResult move(String uri, BackupOptions options) throws IOException, InterruptedException {
@@ -454,10 +461,33 @@ public final class Admin implements RecipeHost {
      * Lets clients use the namespace again after a move was killed. The target of that move stays closed.
      *
      * @return false if no move had begun
-     * @throws TransferRefusedException if the move has come so far that its target may serve clients
+     * @throws TransferRefusedException if the move has come so far that its target may serve clients, or the namespace
+     *     is unused
      */
     public boolean cancelMove() throws InterruptedException {
         return backups().cancelMove();
+    }
+
+    /**
+     * Cancels a move as {@link #cancelMove()} does, and then gives its target the former state. No client may be
+     * configured for the target, because both then serve.
+     *
+     * @param target stays the caller's to close
+     * @throws TransferRefusedException also if the deletion of the target's entries has begun; the source then serves
+     */
+    public boolean cancelMove(Backend target) throws InterruptedException {
+        return backups().cancelMove(requireNonNull(target, "target"));
+    }
+
+    /**
+     * Gives the namespace the state that it had before an unfinished restore or move into it, and stops one that runs.
+     *
+     * @return false if none had begun
+     * @throws TransferRefusedException if the namespace is unused, or the deletion of its former entries has begun. The
+     *     message then names their backup
+     */
+    public boolean cancelRestore() throws InterruptedException {
+        return backups().cancelRestore();
     }
 
     private Backups backups() {

@@ -2,10 +2,13 @@ package io.quorate.embedded;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Doubt;
 import io.quorate.embedded.log.StorageException;
 import io.quorate.embedded.member.DirectoryDisks;
 import io.quorate.embedded.member.Survivor;
 import io.quorate.embedded.session.EmbeddedBackend;
+import io.quorate.embedded.transport.PeerAddress;
 import io.quorate.spi.Generation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,8 +16,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Makes a new cluster from one data directory: that of a member whose quorum is lost for good, a restored copy of one,
@@ -43,11 +48,16 @@ public final class ClusterRecovery implements AutoCloseable {
     /** The clocks of two machines may differ by so much. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(10);
 
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final Path directory;
+    private final Set<Doubt> accepted = EnumSet.noneOf(Doubt.class);
     private final Survivor survivor;
     private final InstantSource clock;
     private boolean isUsed;
 
-    ClusterRecovery(Survivor survivor, InstantSource clock) {
+    private ClusterRecovery(Path directory, Survivor survivor, InstantSource clock) {
+        this.directory = directory;
         this.survivor = survivor;
         this.clock = clock;
     }
@@ -69,7 +79,7 @@ public final class ClusterRecovery implements AutoCloseable {
             throw new IllegalArgumentException(printable(directory + " is no directory; name that of a member"));
         }
         try {
-            return new ClusterRecovery(Survivor.open(new DirectoryDisks(directory), clock::millis), clock);
+            return new ClusterRecovery(directory, Survivor.open(new DirectoryDisks(directory), clock::millis), clock);
         } catch (IOException | StorageException e) {
             throw DataDirectoryException.translate(e);
         }
@@ -103,8 +113,58 @@ public final class ClusterRecovery implements AutoCloseable {
         return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
     }
 
+    /** Returns the name of the cluster; empty for the directory of an {@link EmbeddedEnsemble}. */
+    public Optional<String> cluster() {
+        return survivor.clusterName().map(name -> printable(name));
+    }
+
+    /**
+     * Checks that the directory has current data, and that no process listens at the address of a member. It cannot
+     * find a member that this machine does not reach.
+     *
+     * @throws io.quorate.backup.TransferRefusedException for a {@link Doubt} that the options do not allow
+     */
+    public void check(BackupOptions options) {
+        if (survivor.isOutdated()) {
+            raise(
+                    options,
+                    Doubt.OUTDATED_SOURCE,
+                    "the cluster was already recovered from another member, and " + directory
+                            + " lacks all writes since then");
+        }
+        if (lastWrite().isEmpty() && entries() == 0) {
+            raise(options, Doubt.EMPTY_SOURCE, directory + " has no entries");
+        }
+        List<String> running = survivor.addresses().stream()
+                .filter(address -> PeerAddress.parse(address).acceptsConnections(PROBE_TIMEOUT))
+                .toList();
+        if (!running.isEmpty()) {
+            raise(
+                    options,
+                    Doubt.RUNNING_MEMBERS,
+                    "members still listen at " + running
+                            + ", and two clusters would grant the same locks. Stop them first");
+        }
+    }
+
+    private void raise(BackupOptions options, Doubt doubt, String finding) {
+        if (!accepted.contains(doubt)) {
+            options.checkAllowed(doubt, finding);
+            accepted.add(doubt);
+        }
+    }
+
+    /** Completes the recovery with the default options, see {@link #complete(BackupOptions)}. */
+    public long complete() {
+        return complete(BackupOptions.defaults());
+    }
+
     /**
      * Turns the directory into that of a new cluster. If this fails or the process is killed, recover it again.
+     *
+     * <p>It first {@linkplain #check checks} the directory, and copies it to {@code aside-before-recovery-N}, within
+     * itself or in the options' directory for saved data. Apart from that, only the doubts and the notices of the
+     * options apply.
      *
      * <p>Unless all clients are stopped, do not start the member before {@link #LONGEST_SESSION_TIMEOUT} has passed
      * since the old cluster stopped. Otherwise a lock can have two holders.
@@ -113,18 +173,24 @@ public final class ClusterRecovery implements AutoCloseable {
      * @throws DataDirectoryException if the disk is full or fails
      * @throws IllegalStateException if the clock cannot be right, or this method was called before
      */
-    public long complete() {
-        return complete("", "");
+    public long complete(BackupOptions options) {
+        return complete(options, "", "");
     }
 
-    /** Like {@link #complete()}, with an operator's name and reason for the audit log of the root namespace. */
-    public long complete(String operator, String reason) {
+    /**
+     * Like {@link #complete(BackupOptions)}, with an operator's name and reason for the audit log of the root
+     * namespace.
+     */
+    public long complete(BackupOptions options, String operator, String reason) {
         if (isUsed) {
             throw new IllegalStateException("this recovery is over; open the directory again");
         }
+        check(options);
         long index = firstIndexAt(clock.instant());
         isUsed = true;
         try {
+            Path saved = DirectoryCopy.save(directory, options.saveDirectory().orElse(directory));
+            options.notices().accept("the former directory is saved in " + saved);
             survivor.continueAt(
                     index, MemberAudit.ofRecovery(new MemberAudit.Operator(operator, reason), survivor, index));
             return index;

@@ -337,6 +337,7 @@ public final class EnsembleMember implements AutoCloseable {
             directory.checkBelongsTo(clusterId(config.cluster()), config.cluster());
             directory.checkHoldsOnly(config.id());
             addresses.generation().set(directory.generation());
+            directory.notePeers(config.cluster(), config.members().values());
             return directory.isUnused(config.id());
         } catch (IOException | RuntimeException e) {
             throw DataDirectoryException.translate(e);

@@ -6,6 +6,8 @@ import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.BackupSummary;
 import io.quorate.backup.DamagedBackupException;
+import io.quorate.backup.Doubt;
+import io.quorate.backup.TransferRefusedException;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Backend;
 import java.io.IOException;
@@ -144,7 +146,13 @@ final class ScheduledBackups {
                         .ownerName("backup of member " + member)
                         .openLazily(backend)) {
             written = client.admin()
-                    .backup(file, BackupOptions.builder().clock(clock).build());
+                    .backup(
+                            file,
+                            BackupOptions.builder()
+                                    .clock(clock)
+                                    .allow(Doubt.EMPTY_SOURCE)
+                                    .onDoubt(this::accepts)
+                                    .build());
         }
         newest = Optional.of(now);
         log.info("member {} wrote a backup of {} entries to {}", member, written.entries(), file);
@@ -154,9 +162,36 @@ final class ScheduledBackups {
             keepForEver(older);
             return;
         }
+        if (written.values() == 0) {
+            newestWithData(older).ifPresent(older::remove);
+        }
         for (Path old : older.subList(Math.min(older.size(), schedule.keep() - 1), older.size())) {
             Files.deleteIfExists(old);
         }
+    }
+
+    /** A backup of data that has moved would look fresh. The other namespaces still need theirs. */
+    private boolean accepts(Doubt doubt, String finding) {
+        if (doubt != Doubt.CLOSED_PART) {
+            throw new TransferRefusedException(
+                    finding + ". If this cluster is no longer used, remove backup.directory");
+        }
+        log.warn("member {} writes a backup that is outdated in part: {}", member, finding);
+        return true;
+    }
+
+    /** Empty backups must not displace the last one with data. */
+    private static Optional<Path> newestWithData(List<Path> newestFirst) throws IOException, InterruptedException {
+        for (Path file : newestFirst) {
+            try {
+                if (Admin.checkBackup(file).values() > 0) {
+                    return Optional.of(file);
+                }
+            } catch (DamagedBackupException e) {
+                log.debug("{} counts as empty", file, e);
+            }
+        }
+        return Optional.empty();
     }
 
     private void keepForEver(List<Path> files) throws IOException {

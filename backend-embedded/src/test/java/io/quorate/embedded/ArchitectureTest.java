@@ -106,8 +106,11 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
 
     @Test
     void engineKnowsNoRecipe() {
-        // A member takes its backups as a client.
+        // A member takes its backups as a client, and a recovery has the options of a restore.
         check(ArchitectureRules.backendsKnowNoRecipe(
-                "io.quorate.embedded..", "io.quorate.embedded.ScheduledBackups", "io.quorate.embedded.MemberAudit"));
+                "io.quorate.embedded..",
+                "io.quorate.embedded.ScheduledBackups",
+                "io.quorate.embedded.MemberAudit",
+                "io.quorate.embedded.ClusterRecovery"));
     }
 }

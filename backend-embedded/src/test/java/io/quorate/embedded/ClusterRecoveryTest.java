@@ -10,6 +10,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Doubt;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.support.Gate;
@@ -94,13 +95,29 @@ final class ClusterRecoveryTest {
             token(trio.member(3).backend());
             trio.stop(3);
 
-            recover(trio.directory(3));
+            try (ClusterRecovery recovery = ClusterRecovery.open(trio.directory(3))) {
+                recovery.complete(
+                        BackupOptions.builder().allow(Doubt.RUNNING_MEMBERS).build());
+            }
             trio.start(3);
 
             for (int old : List.of(1, 2)) {
                 await().atMost(MemberTrio.LIMIT)
                         .until(() -> trio.member(old).status().failure().isPresent());
             }
+        }
+    }
+
+    @Test
+    void recoveryIsRefusedWhileOtherMembersRun() throws Exception {
+        try (MemberTrio trio = new MemberTrio(directory, 3).begin()) {
+            token(trio.member(1).backend());
+            trio.stop(1);
+
+            assertThatThrownBy(() -> recover(trio.directory(1)))
+                    .hasMessageContainingAll(trio.address(2), "running-members");
+
+            assertThat(token(trio.start(1).backend())).isLessThan(1000);
         }
     }
 
@@ -156,9 +173,12 @@ final class ClusterRecoveryTest {
         Entry before;
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.durable(data, 1).start();
                 Quorate client = shop.open(ensemble.backend())) {
-            client.admin().backup(file);
-            client.admin()
-                    .restore(file, BackupOptions.builder().clientsStopped(true).build());
+            BackupOptions options = BackupOptions.builder()
+                    .clientsStopped(true)
+                    .allow(Doubt.EMPTY_SOURCE)
+                    .build();
+            client.admin().backup(file, options);
+            client.admin().restore(file, options);
             client.commit(Commit.builder().create(key, Bytes.EMPTY).build());
             before = client.get(key).orElseThrow();
         }

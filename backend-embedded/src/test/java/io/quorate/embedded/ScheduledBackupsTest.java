@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.backup.BackupOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The backups that a member writes by itself. */
 @Timeout(180)
@@ -90,6 +96,41 @@ final class ScheduledBackupsTest {
         }
 
         assertThat(files()).hasSize(3).contains("before-loss-trio-1-20270301T000000Z.backup");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/", "/shop"})
+    void dataThatHasMovedGetsNoFreshBackup(String namespace) throws Exception {
+        try (EmbeddedEnsemble source = EmbeddedEnsemble.inMemory(1).start();
+                EmbeddedEnsemble target = EmbeddedEnsemble.inMemory(1).start();
+                Quorate client = Quorate.builder().namespace(Key.of(namespace)).open(source.backend())) {
+            client.atomicLong("sum").addAndGet(1);
+            ScheduledBackups schedule = scheduleOf(source);
+            pass(schedule, 2);
+            client.admin().move(target.backend(), "elsewhere", BackupOptions.defaults());
+
+            pass(schedule, 4);
+
+            assertThat(files()).containsExactly("trio-1-20270301T000000Z.backup");
+            assertThat(schedule.alert()).get().asString().contains("has moved to elsewhere");
+            assertThat(schedule.age()).contains(Duration.ofHours(3));
+        }
+    }
+
+    @Test
+    void emptyBackupsDoNotDisplaceTheLastOneWithData() throws Exception {
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1).start();
+                Quorate client = Quorate.open(ensemble.backend())) {
+            client.commit(
+                    Commit.builder().create(Key.of("/key"), Bytes.utf8("value")).build());
+            ScheduledBackups schedule = scheduleOf(ensemble);
+            pass(schedule, 2);
+            client.commit(Commit.builder().delete(Key.of("/key")).build());
+
+            pass(schedule, 8);
+
+            assertThat(files()).hasSize(3).contains("trio-1-20270301T000000Z.backup");
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.quorate.Admin;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Doubt;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
@@ -50,7 +51,7 @@ final class BackupTimes {
             rows.add(source.measureInMember("backup", file));
         }
         try (Ensemble target = new Ensemble("target-of-command")) {
-            rows.add(target.measure(args[0], "restore", file.toString(), "--clients-stopped"));
+            rows.add(target.measure(args[0], "restore", file.toString(), "--clients-stopped", "--allow=live-target"));
         }
         try (Ensemble target = new Ensemble("target-of-admin")) {
             rows.add(target.measureInMember("restore", file));
@@ -157,6 +158,7 @@ final class BackupTimes {
         private static void transfer(EnsembleMember member, String[] methodAndFile) throws Exception {
             BackupOptions options = BackupOptions.builder()
                     .confirmation(loss -> true)
+                    .allow(Doubt.LIVE_TARGET)
                     .clientsStopped(true)
                     .build();
             try (Quorate client = Quorate.builder().openLazily(member.backend())) {

@@ -2,10 +2,17 @@ package io.quorate.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
+import io.quorate.internal.Printable;
 import io.quorate.spi.Generation;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -19,6 +26,11 @@ public final class BackupOptions {
     private final Optional<Duration> longestSessionTimeout;
     private final InstantSource clock;
     private final long tokensAbove;
+    private final Set<Doubt> allowed;
+    private final BiPredicate<Doubt, String> onDoubt;
+    private final Consumer<String> notices;
+    private final Consumer<UnfinishedTransfer> onUnfinished;
+    private final Optional<Path> saveDirectory;
 
     private BackupOptions(Builder from) {
         this.progress = from.progress;
@@ -28,6 +40,11 @@ public final class BackupOptions {
         this.longestSessionTimeout = from.longestSessionTimeout;
         this.clock = from.clock;
         this.tokensAbove = from.tokensAbove;
+        this.allowed = Set.copyOf(from.allowed);
+        this.onDoubt = from.onDoubt;
+        this.notices = from.notices;
+        this.onUnfinished = from.onUnfinished;
+        this.saveDirectory = from.saveDirectory;
     }
 
     /** Returns the options that lose no data and assume that clients still run. */
@@ -75,6 +92,37 @@ public final class BackupOptions {
         return clock;
     }
 
+    /** Returns the value of {@link Builder#notices}. */
+    public Consumer<String> notices() {
+        return notices;
+    }
+
+    /** Returns the value of {@link Builder#onUnfinished}. */
+    public Consumer<UnfinishedTransfer> onUnfinished() {
+        return onUnfinished;
+    }
+
+    /** Returns the value of {@link Builder#saveDirectory}. */
+    public Optional<Path> saveDirectory() {
+        return saveDirectory;
+    }
+
+    /**
+     * Checks that the caller accepts a doubt.
+     *
+     * @throws TransferRefusedException with the finding, and the way to allow it
+     */
+    @ForAuthors
+    public void checkAllowed(Doubt doubt, String finding) {
+        String text = Printable.printable(finding);
+        if (allowed.contains(doubt)) {
+            notices.accept("allowed as " + doubt.label() + ": " + text);
+        } else if (!onDoubt.test(doubt, text)) {
+            throw new TransferRefusedException("nothing was changed, because " + text
+                    + ". If you intend this, allow it (--allow " + doubt.label() + ")");
+        }
+    }
+
     /** Collects options. Not thread-safe. */
     public static final class Builder {
 
@@ -85,6 +133,11 @@ public final class BackupOptions {
         private Optional<Duration> longestSessionTimeout = Optional.empty();
         private InstantSource clock = InstantSource.system();
         private long tokensAbove;
+        private final Set<Doubt> allowed = EnumSet.noneOf(Doubt.class);
+        private BiPredicate<Doubt, String> onDoubt = (doubt, finding) -> false;
+        private Consumer<String> notices = unused -> {};
+        private Consumer<UnfinishedTransfer> onUnfinished = unused -> {};
+        private Optional<Path> saveDirectory = Optional.empty();
 
         private Builder() {}
 
@@ -113,8 +166,9 @@ public final class BackupOptions {
         }
 
         /**
-         * States that no process of any client runs, so that a restore or a move need not wait for leases to end. If
-         * this is not true, a lock can have two holders.
+         * States that no process of any client runs, so that a restore need not wait for the leases of the lost
+         * backend. If this is not true, a lock can have two holders. A restore or a move still waits for the holders
+         * that it can see.
          */
         public Builder clientsStopped(boolean value) {
             this.clientsStopped = value;
@@ -149,6 +203,48 @@ public final class BackupOptions {
                 throw new IllegalArgumentException("a token is 0 to " + Generation.MAX_START + ", not " + token);
             }
             this.tokensAbove = token;
+            return this;
+        }
+
+        /** Adds cases in which the operation continues although the place looks wrong. By default there are none. */
+        public Builder allow(Doubt... doubts) {
+            allowed.addAll(List.of(doubts));
+            return this;
+        }
+
+        /**
+         * Sets the function that asks a person about a doubt that is not {@linkplain #allow allowed}. It receives the
+         * finding on the calling thread, and returns whether to continue. By default it refuses.
+         */
+        public Builder onDoubt(BiPredicate<Doubt, String> question) {
+            this.onDoubt = requireNonNull(question, "question");
+            return this;
+        }
+
+        /**
+         * Sets a listener for lines that name the target, saved files and allowed doubts. It runs on the calling
+         * thread.
+         */
+        public Builder notices(Consumer<String> listener) {
+            this.notices = requireNonNull(listener, "listener");
+            return this;
+        }
+
+        /**
+         * Sets a listener for a restore or a move that is interrupted or fails after its checks. It runs on the calling
+         * thread, before the method throws.
+         */
+        public Builder onUnfinished(Consumer<UnfinishedTransfer> listener) {
+            this.onUnfinished = requireNonNull(listener, "listener");
+            return this;
+        }
+
+        /**
+         * Sets the directory for the backup of the entries that are {@linkplain #replace replaced}. The default is that
+         * of the restored file, and the working directory for a move.
+         */
+        public Builder saveDirectory(Path directory) {
+            this.saveDirectory = Optional.of(requireNonNull(directory, "directory"));
             return this;
         }
 

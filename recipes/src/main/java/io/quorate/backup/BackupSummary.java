@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param takenAt when the backup began, by the clock of the machine that took it
  * @param revision no token that was handed out before the backup is larger
  * @param entries the number of entries
+ * @param values the number of entries with a value, apart from generations and audit logs
  * @param entriesByRoot the number of entries at and below each first segment, such as {@code config}; for the first 100
  *     segments
  * @param accessLists the number of entries with an access list of their own
@@ -26,6 +27,7 @@ public record BackupSummary(
         Instant takenAt,
         long revision,
         long entries,
+        long values,
         SortedMap<String, Long> entriesByRoot,
         long accessLists,
         long omitted) {

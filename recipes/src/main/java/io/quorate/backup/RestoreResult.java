@@ -1,7 +1,9 @@
 package io.quorate.backup;
 
 import io.quorate.internal.Printable;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The result of a restore or a move.
@@ -9,8 +11,9 @@ import java.util.List;
  * @param entries the number of entries that this call has written; 0 if an earlier call had done all the work
  * @param revision each token of the namespace is larger from now on
  * @param notes remarks for the operator, one sentence each
+ * @param replaced the backup of the entries that the target had, if it had any
  */
-public record RestoreResult(long entries, long revision, List<String> notes) {
+public record RestoreResult(long entries, long revision, List<String> notes, Optional<Path> replaced) {
 
     /** Copies the list. */
     public RestoreResult {

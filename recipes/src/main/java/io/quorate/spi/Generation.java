@@ -149,7 +149,7 @@ public record Generation(State state, long offset, long start, String source, St
         if (state == State.RESTORING) {
             throw new BackendUnavailableException(
                     BackendUnavailableException.Reason.RESTORING,
-                    "a restore or a move into this namespace is not complete; wait for it, or run it again",
+                    "a restore or a move into this namespace is not complete; wait for it, run it again, or cancel it",
                     null);
         }
         if (state != State.ACTIVE) {

@@ -4,9 +4,11 @@ import io.quorate.embedded.log.DirectoryContent;
 import io.quorate.embedded.log.Disk;
 import io.quorate.embedded.log.EnsembleMismatchException;
 import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.internal.EscapingLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,6 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +61,11 @@ public final class EnsembleDirectory implements Closeable {
     private static final int NAMED_CLUSTER = 3;
 
     private static final int MAX_BYTES = 256;
+
+    /** Has the name of the cluster and the members' addresses at the last start, one on each line. Optional. */
+    private static final String PEERS = "peers";
+
+    private static final int MAX_PEERS_BYTES = 1 << 14;
 
     final EnsembleDisks disks;
     private final int members;
@@ -387,6 +395,36 @@ public final class EnsembleDirectory implements Closeable {
     }
 
     // ---- recovery; the directory must be open
+
+    /** Notes the configuration, so that a recovery can name the cluster and find members that still run. */
+    public void notePeers(String cluster, Collection<String> addresses) {
+        List<String> lines =
+                Stream.concat(Stream.of(cluster), addresses.stream().sorted()).toList();
+        try {
+            if (!lines.equals(peers())) {
+                write(claimed().disk(), PEERS, String.join("\n", lines));
+            }
+        } catch (IOException e) {
+            // A member must also start on a full disk.
+            EscapingLogger.of(EnsembleDirectory.class)
+                    .warn("a recovery of {} will not find members that still run", location(), e);
+        }
+    }
+
+    /** Returns the name of the cluster and then the addresses; nothing if no member has noted them. */
+    List<String> peers() throws IOException {
+        return has(PEERS)
+                ? StandardCharsets.US_ASCII
+                        .decode(claimed().disk().read(PEERS, MAX_PEERS_BYTES).flip())
+                        .toString()
+                        .lines()
+                        .toList()
+                : List.of();
+    }
+
+    boolean isMarkedOutdated() throws IOException {
+        return has(OUTDATED);
+    }
 
     String location() {
         return claimed().disk().location();

@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * The directory of a stopped member, or of an ensemble in one process, from which a new cluster begins. It is locked
@@ -50,6 +51,8 @@ public final class Survivor implements Closeable {
     private final LongSupplier wallMillis;
     private final UUID cluster;
     private final int id;
+    private final List<String> peers;
+    private final boolean isOutdated;
     private StateMachine state = new StateMachine();
     private LogPoint end = LogPoint.GENESIS;
     private long lastChangeMillis;
@@ -61,6 +64,8 @@ public final class Survivor implements Closeable {
         this.cluster = directory.open();
         List<Integer> present = directory.startedMembers();
         this.id = present.size() == 1 ? present.get(0) : 1;
+        this.peers = directory.peers();
+        this.isOutdated = directory.isMarkedOutdated();
     }
 
     /** Locks a directory and reads it. It repairs the traces of a crash as a start does, and changes nothing else. */
@@ -127,6 +132,26 @@ public final class Survivor implements Closeable {
     /** Returns the id of the member that the directory will belong to. */
     public int id() {
         return id;
+    }
+
+    /** Returns the name of the cluster, if a member has noted it. */
+    public Optional<String> clusterName() {
+        return peers.stream().findFirst();
+    }
+
+    /** Returns the known addresses of the old cluster's members. */
+    public List<String> addresses() {
+        return Stream.concat(
+                        peers.stream().skip(1),
+                        members().members().values().stream().map(MemberList.Entry::address))
+                .filter(address -> !address.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns whether the member has learned that the cluster was recovered from another directory. */
+    public boolean isOutdated() {
+        return isOutdated;
     }
 
     /** Returns the number of nodes without the root. */

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -92,6 +93,16 @@ public record PeerAddress(String host, int port) {
             return false;
         } catch (IOException e) {
             return true;
+        }
+    }
+
+    /** Returns whether a process accepts a connection at this address within a time. Blocks. */
+    public boolean acceptsConnections(Duration timeout) {
+        try (Socket trial = new Socket()) {
+            trial.connect(toBind(), Math.toIntExact(timeout.toMillis()));
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 

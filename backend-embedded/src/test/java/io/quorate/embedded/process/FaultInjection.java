@@ -1,5 +1,7 @@
 package io.quorate.embedded.process;
 
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Doubt;
 import io.quorate.embedded.ClusterRecovery;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -276,7 +278,9 @@ final class FaultInjection {
         ensemble.network().heal();
         try (ClusterRecovery recovery = ClusterRecovery.open(ensemble.data(survivor))) {
             pause(SESSION_MILLIS);
-            recovery.complete();
+            // The proxies of the test keep listening for the killed members.
+            recovery.complete(
+                    BackupOptions.builder().allow(Doubt.RUNNING_MEMBERS).build());
         }
         ensemble.start(survivor);
         awaitStatus(survivor, ProcessEnsemble.Status::serves, "does not serve after its recovery");

@@ -5,10 +5,12 @@ import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Doubt;
 import io.quorate.backup.Progress;
 import io.quorate.backup.TransferRefusedException;
 import io.quorate.spi.Export;
 import io.quorate.spi.Generation;
+import io.quorate.spi.Place;
 import io.quorate.spi.TicketName;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +32,7 @@ final class Backup {
     private static final Pattern NEWER_GENERATION = Pattern.compile("quorate generation (?!1\n)\\d+\n");
 
     /** The content of the file, and the tickets that existed while it was taken. */
-    record Taken(BackupFile.Content content, Survey survey) {}
+    record Taken(BackupFile.Content content, Survey survey, Inventory data) {}
 
     private final OpenNamespace source;
     private final Backups.Recipes recipes;
@@ -49,7 +51,9 @@ final class Backup {
         for (int attempt = 1; ; attempt++) {
             try (Spool spool = new Spool(PrivateFiles.temporary(spoolDirectory))) {
                 Survey survey = write(file, spool);
-                return new Taken(file.read((item, isPortable) -> {}), survey);
+                Inventory data = new Inventory(recipes);
+                BackupFile.Content content = file.read((item, isPortable) -> data.add(item.entry()));
+                return new Taken(content, survey, data.complete());
             } catch (BackendUnavailableException e) {
                 if (attempt == MAX_ATTEMPTS || e.reason() == BackendUnavailableException.Reason.RESTORING) {
                     throw e;
@@ -58,21 +62,41 @@ final class Backup {
         }
     }
 
+    /** Raises a doubt if the source has turned out to be unused, or outdated in part. */
+    void check(Taken taken, Questions questions) throws InterruptedException {
+        taken.data().checkParts(source.name(), questions);
+        if (taken.data().entries() == 0 && taken.survey().tickets.isEmpty()) {
+            Place place = source.place();
+            questions.raise(
+                    Doubt.EMPTY_SOURCE,
+                    "the source " + source.name() + " has no data and no held lock"
+                            + (place.otherNamespaces().isEmpty()
+                                    ? ""
+                                    : "; this backend has " + place.describeOthers()));
+        }
+    }
+
     private Survey write(BackupFile file, Spool spool) throws IOException, InterruptedException {
         Instant takenAt = options.clock().instant();
         // The read also lets a lagging server catch up.
-        Generation generation = source.marker().generation().below(source.outer());
-        if (generation.state() == Generation.State.RESTORING) {
-            generation.ensureActive();
+        Marker marker = source.marker();
+        if (source.outer().state() == Generation.State.RESTORING) {
+            source.outer().ensureActive();
+        }
+        if (marker.is(Generation.State.RESTORING) && !marker.isUntouched()) {
+            marker.generation().ensureActive();
         }
         Survey survey = Survey.of(source, options, spool::add);
+        if (marker.isUntouched()) {
+            survey.generations.put(Key.ROOT, marker.former());
+        }
         long revision = Math.max(source.marker().revision(), survey.highestRevision);
         Duration sessionTimeout = source.longestSessionTimeout();
 
         BackupFile.Writer writer = file.new Writer();
         long omitted = copy(spool, survey, writer);
         writer.finish(new BackupFile.Origin(
-                source.session.location(),
+                source.location(),
                 takenAt,
                 revision + survey.largestOffset(source.outer()),
                 source.support.leapAfter(revision, takenAt),

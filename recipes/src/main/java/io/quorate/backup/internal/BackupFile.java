@@ -1,5 +1,6 @@
 package io.quorate.backup.internal;
 
+import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.backup.BackupSummary;
 import io.quorate.backup.DamagedBackupException;
@@ -198,10 +199,13 @@ final class BackupFile {
 
         private final SortedMap<String, Long> byRoot = new TreeMap<>();
         private long entries;
+        private long values;
         private long accessLists;
 
         void add(Export.Item item) {
             entries++;
+            boolean hasValue = item.entry().optionalValue().map(Bytes::size).orElse(0) > 0;
+            values += hasValue && !Inventory.isBookkeeping(item.entry().key()) ? 1 : 0;
             accessLists += item.accessList().isEmpty() ? 0 : 1;
             String path = item.entry().key().toString();
             int slash = path.indexOf('/', 1);
@@ -218,6 +222,7 @@ final class BackupFile {
                     origin.takenAt(),
                     origin.revision(),
                     entries,
+                    values,
                     byRoot,
                     accessLists,
                     origin.omitted());

@@ -6,9 +6,11 @@ import io.quorate.Key;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.BackupSummary;
 import io.quorate.backup.DamagedBackupException;
+import io.quorate.backup.Doubt;
 import io.quorate.backup.Progress;
 import io.quorate.backup.RestoreResult;
 import io.quorate.backup.TransferRefusedException;
+import io.quorate.internal.Printable;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
@@ -25,6 +27,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Takes backups of one client's namespace, restores them, and moves the namespace. Applications call the methods of
@@ -32,6 +35,7 @@ import java.util.function.Function;
  */
 public final class Backups {
 
+    private static final int MAX_OWNER_NAME = 64;
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
     /** The clocks of two machines may differ by so much. */
@@ -75,7 +79,9 @@ public final class Backups {
     public Backups(RecipeContext context, Backend backend, SessionOptions sessionOptions, Recipes recipes) {
         this.context = context;
         this.backend = backend;
-        this.sessionOptions = sessionOptions;
+        this.sessionOptions = sessionOptions.toBuilder()
+                .ownerName(OpenNamespace.OWNER_PREFIX + Printable.printable(sessionOptions.ownerName(), MAX_OWNER_NAME))
+                .build();
         this.recipes = recipes;
     }
 
@@ -101,15 +107,36 @@ public final class Backups {
         if (!Files.isDirectory(directory) || (Files.exists(file) && !Files.isRegularFile(file))) {
             throw new TransferRefusedException(file + " cannot be a backup; name a file in a directory that exists");
         }
-        if (Files.exists(file)) {
-            confirm(options, "the present content of " + file + " is lost");
-        }
+        Questions questions = new Questions(options);
         try (OpenNamespace source = open(backend)) {
+            Marker marker = source.marker();
+            String movedTo = (marker.isUntouched() ? marker.former() : marker.generation())
+                    .below(source.outer())
+                    .location();
+            if (!movedTo.isEmpty()) {
+                questions.raise(
+                        Doubt.OUTDATED_SOURCE,
+                        "the data of " + source.name() + " has moved to " + movedTo
+                                + ", or is moving there. Take backups of that place");
+            }
             return PrivateFiles.replace(file, channel -> {
-                Backup.Taken taken = new Backup(source, recipes, options, Optional.of(directory))
-                        .writeTo(new BackupFile(channel, file.toString()));
+                Backup backup = new Backup(source, recipes, options, Optional.of(directory));
+                Backup.Taken taken = backup.writeTo(new BackupFile(channel, file.toString()));
                 if (source.hasGenerationChanged()) {
                     throw new TransferRefusedException("a restore or a move began during the backup; run it again");
+                }
+                backup.check(taken, questions);
+                if (Files.exists(file) && Files.size(file) > 0) {
+                    Optional<String> mismatch = ReplacedFile.mismatch(file, taken, recipes);
+                    mismatch.ifPresent(finding -> questions.raise(Doubt.OTHER_DATA, file + " " + finding));
+                    // A regular backup must not fill the disk, so only unrelated content gets a name of its own.
+                    Path kept = mismatch.isPresent()
+                            ? ReplacedFile.newName(directory, source, options)
+                            : directory.resolve(file.getFileName() + ".previous");
+                    questions.confirm(
+                            "file", file + " is replaced" + (Files.exists(kept) ? ", and so is " + kept : ""));
+                    ReplacedFile.keep(file, kept);
+                    options.notices().accept("the former content of the file is saved in " + kept);
                 }
                 return taken.content().summary();
             });
@@ -120,46 +147,111 @@ public final class Backups {
     public RestoreResult restore(Path path, BackupOptions options) throws IOException, InterruptedException {
         try (FileChannel channel = openFile(path)) {
             BackupFile file = new BackupFile(channel, path.toString());
+            Questions questions = new Questions(options);
             // Opening a session is a write to some backends, so the file comes first.
-            String id = file.read((item, isPortable) -> {}).summary().id();
+            TargetCheck.Incoming incoming = checkFile(file, path, options, questions);
             try (OpenNamespace target = open(backend)) {
-                Generation present = target.marker().generation();
+                Generation present = target.marker().generation().below(target.outer());
                 if (present.state() == Generation.State.ACTIVE
-                        && present.source().equals(id)
+                        && present.source().equals(incoming.id())
                         && !options.replaces()) {
                     String note = "this backup was already restored here, so nothing was changed; to lose all later"
                             + " changes and restore it again, ask to replace the entries (--replace)";
-                    return new RestoreResult(0, present.start(), List.of(note));
+                    return new RestoreResult(0, present.start(), List.of(note), Optional.empty());
                 }
-                return restore(file, target, new RestoreNote(path), options);
+                Restore restore = new Restore(target, recipes, options, questions, PrivateFiles.directoryOf(path));
+                TargetCheck check = new TargetCheck(target, recipes, options, questions, incoming);
+                return restore(file, target, restore, check, new RestoreNote(path), options);
             }
         }
     }
 
-    private RestoreResult restore(BackupFile file, OpenNamespace target, RestoreNote note, BackupOptions options)
+    private TargetCheck.Incoming checkFile(BackupFile file, Path path, BackupOptions options, Questions questions)
             throws IOException, InterruptedException {
-        Restore restore = new Restore(target, recipes, options);
+        Inventory data = new Inventory(recipes);
+        BackupSummary summary =
+                file.read((item, isPortable) -> data.add(item.entry())).summary();
+        options.notices()
+                .accept("source: " + path + ", a backup of " + summary.namespace() + " from " + summary.takenAt());
+        Key arrival = OpenNamespace.locationIn(backend, sessionOptions.namespace());
+        if (!arrival.equals(summary.namespace())) {
+            questions.raise(
+                    Doubt.OTHER_NAMESPACE,
+                    "the backup is of the namespace " + summary.namespace() + ", but the target is " + arrival
+                            + ". An application that looks in the former finds no data, and its tokens may fall. The path of a ZooKeeper URI is a part of the namespace");
+        }
+        data.complete().checkParts("the backup", questions);
+        if (data.entries() == 0) {
+            questions.raise(Doubt.EMPTY_SOURCE, "the backup has no data, so it may be from after the loss");
+        }
+        return new TargetCheck.Incoming(summary, data, summary.id(), "");
+    }
+
+    private static RestoreResult restore(
+            BackupFile file,
+            OpenNamespace target,
+            Restore restore,
+            TargetCheck check,
+            RestoreNote note,
+            BackupOptions options)
+            throws IOException, InterruptedException {
         BackupFile.Content content = restore.check(file);
         BackupFile.Origin origin = content.origin();
-        Survey found = restore.checkTarget();
+        TargetCheck.Found found = check.run();
+        restore.checkCanSave(found);
 
         long begun = target.nanos();
         Instant now = options.clock().instant();
         long floor = Math.max(options.tokensAbove(), Math.max(floorAt(now, origin), note.floorAt(now)));
-        Restore.Claim claim = restore.claim(found, floor, content.summary().id());
-        long entries = restore.load(claim, file, content.summary());
-        if (!options.clientsStopped()) {
-            waitForOldSessions(target, options.longestSessionTimeout().orElse(origin.sessionTimeout()), begun, options);
+        String subject = "backup " + content.summary().id() + " of " + origin.namespace() + " from " + origin.takenAt();
+        Rollback.Work<RestoreResult> writes = () -> {
+            Claim claim = restore.claim(found, floor, content.summary().id(), target.action("restore begin", subject));
+            if (!options.clientsStopped()) {
+                waitForOldSessions(
+                        target, options.longestSessionTimeout().orElse(origin.sessionTimeout()), begun, options);
+            }
+            Optional<Path> saved = restore.save(claim, check);
+            long entries = restore.load(claim, file, content.summary(), saved);
+            List<String> notes = new ArrayList<>();
+            note.write(claim.start() + target.support.leapAfter(claim.revision(), now), now)
+                    .ifPresent(notes::add);
+            if (claim.start() > Generation.revisionAt(now.plus(HARMLESS_LEAD))) {
+                notes.add("tokens are now ahead of the clock, so take a new backup and keep it."
+                        + " Older copies of volumes, and older backups in other directories, would let tokens fall");
+            }
+            claim.activate(target.action("restore", subject).replacing(Restore.describe(saved)));
+            return new RestoreResult(entries, claim.start(), notes, saved);
+        };
+        return Rollback.around(writes, restore::undo, options);
+    }
+
+    /** See {@link io.quorate.Admin#cancelRestore}. */
+    public boolean cancelRestore() throws InterruptedException {
+        try (OpenNamespace target = open(backend)) {
+            target.outer().ensureActive();
+            Marker marker = target.marker();
+            if (!marker.is(Generation.State.RESTORING)) {
+                marker.generation().ensureActive();
+                return nothingToCancel(target);
+            }
+            if (marker.has(Marker.COPIED)) {
+                throw new TransferRefusedException(
+                        "a move has copied all entries, and may have closed its source for good;"
+                                + " run that move again, or cancel it with both URIs (move --cancel --to)");
+            }
+            Claim.cancel(target, marker);
+            return true;
         }
-        long start = claim.generation().start();
-        List<String> notes = new ArrayList<>();
-        note.write(start + target.support.leapAfter(claim.revision(), now), now).ifPresent(notes::add);
-        if (start > Generation.revisionAt(now.plus(HARMLESS_LEAD))) {
-            notes.add("tokens are now ahead of the clock, so take a new backup and keep it."
-                    + " Older copies of volumes, and older backups in other directories, would let tokens fall");
+    }
+
+    /** Returns false, unless the place looks wrong. The operator would then believe that a closed namespace is open. */
+    private static boolean nothingToCancel(OpenNamespace namespace) throws InterruptedException {
+        Optional<String> doubt = namespace.place().doubt();
+        if (doubt.isPresent()) {
+            throw new TransferRefusedException(
+                    "nothing was cancelled; check the URI and the namespace: " + doubt.get());
         }
-        restore.activate(claim);
-        return new RestoreResult(entries, start, notes);
+        return false;
     }
 
     /** Returns a revision above all that the backup's source has handed out by now, and above earlier restores. */
@@ -192,10 +284,19 @@ public final class Backups {
             throw new TransferRefusedException(
                     "that backend keeps its data only in memory; name a directory, as in embedded:/var/lib/app");
         }
-        try (Backend target = Backends.create(uri)) {
-            // User and parameters may contain a password, and each client of the source can read the location.
-            String location = uri.replaceFirst("//.*@", "//").replaceFirst("\\?.*", "");
-            return move(target, location, options);
+        // User and parameters may contain a password, and each client of the source can read the location.
+        String location = uri.replaceFirst("//.*@", "//").replaceFirst("\\?.*", "");
+        List<Backend> created = new ArrayList<>();
+        try {
+            return moveTo(
+                    () -> {
+                        created.add(Backends.create(uri));
+                        return created.get(0);
+                    },
+                    location,
+                    options);
+        } finally {
+            created.forEach(Backend::close);
         }
     }
 
@@ -205,23 +306,29 @@ public final class Backups {
         if (location.isBlank()) {
             throw new IllegalArgumentException("the location must not be blank: it tells clients where the data went");
         }
-        try (OpenNamespace source = open(backend);
-                OpenNamespace target = open(to)) {
-            return new Move(source, target, location, recipes, options).run();
+        return moveTo(() -> to, location, options);
+    }
+
+    private RestoreResult moveTo(Supplier<Backend> to, String location, BackupOptions options)
+            throws IOException, InterruptedException {
+        options.notices().accept("target: " + location + ", namespace " + sessionOptions.namespace());
+        try (OpenNamespace source = open(backend)) {
+            return new Move(source, location, recipes, options).run(to);
         }
     }
 
-    /** See {@link io.quorate.Admin#cancelMove}. */
+    /** See {@link io.quorate.Admin#cancelMove()}. */
     public boolean cancelMove() throws InterruptedException {
         try (OpenNamespace source = open(backend)) {
-            return Move.cancel(source);
+            return Move.cancel(source) || nothingToCancel(source);
         }
     }
 
-    /** Asks for a loss, and refuses the operation unless the caller accepts it. */
-    static void confirm(BackupOptions options, String loss) {
-        if (!options.confirmation().test(loss)) {
-            throw new TransferRefusedException("nothing was changed, because this was not confirmed: " + loss);
+    /** See {@link io.quorate.Admin#cancelMove(Backend)}. */
+    public boolean cancelMove(Backend to) throws InterruptedException {
+        try (OpenNamespace source = open(backend);
+                OpenNamespace target = source.openOn(to)) {
+            return Move.cancel(source, target) || nothingToCancel(source);
         }
     }
 

@@ -81,6 +81,10 @@ final class CommitChain {
         return key.name().startsWith("run-");
     }
 
+    static boolean isStep(Key key) {
+        return key.name().startsWith("step-");
+    }
+
     Key runKey() {
         return Generation.KEY.child("run-" + run);
     }

@@ -2,23 +2,25 @@ package io.quorate.backup.internal;
 
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
-import io.quorate.Entry;
+import io.quorate.CommitResult;
 import io.quorate.Key;
-import io.quorate.Op;
+import io.quorate.SessionId;
 import io.quorate.TimeoutExceededException;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Progress;
 import io.quorate.backup.TransferRefusedException;
+import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.GenerationWatch;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackupSupport;
 import io.quorate.spi.Export;
 import io.quorate.spi.Generation;
+import io.quorate.spi.OpenSession;
+import io.quorate.spi.Place;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
-import io.quorate.spi.Snapshot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -34,6 +36,9 @@ import java.util.function.Supplier;
  * blocks the calling thread.
  */
 final class OpenNamespace implements AutoCloseable {
+
+    /** Begins the owner name of such a session, so that one that a killed command has left counts as no client. */
+    static final String OWNER_PREFIX = "backup tool of ";
 
     private static final Duration MIN_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -53,6 +58,7 @@ final class OpenNamespace implements AutoCloseable {
     private final RecipeContext context;
     private final Backend backend;
     private final AtomicBoolean generationChanged = new AtomicBoolean();
+    private boolean isOnCallersBackend = true;
     private Generation outer = Generation.FIRST;
 
     private OpenNamespace(RecipeContext context, Backend backend, Session session) {
@@ -81,6 +87,13 @@ final class OpenNamespace implements AutoCloseable {
         return open(context, backend, session.options());
     }
 
+    /** Opens a session with the same namespace of another backend. */
+    OpenNamespace openOn(Backend other) throws InterruptedException {
+        OpenNamespace opened = open(context, other, session.options());
+        opened.isOnCallersBackend = false;
+        return opened;
+    }
+
     <T> T await(String what, Supplier<CompletableFuture<T>> operation) throws InterruptedException {
         context.ensureNotClosing();
         return await(context, what, operation);
@@ -105,6 +118,35 @@ final class OpenNamespace implements AutoCloseable {
         return context.ticker().nanos();
     }
 
+    // The place.
+
+    String name() {
+        return Place.nameOf(backend, session.options().namespace());
+    }
+
+    /** Returns the namespace from the root of the backend. */
+    Key location() {
+        return session.location().isRoot() ? session.options().namespace() : session.location();
+    }
+
+    /**
+     * Returns the {@link #location} that a session would have. Opening one creates tables or nodes in some backends.
+     */
+    static Key locationIn(Backend backend, Key namespace) {
+        Key path = pathOf(backend).orElse(Key.ROOT);
+        return namespace.isRoot() ? path : path.resolve(namespace.toString().substring(1));
+    }
+
+    /** Returns the path of a ZooKeeper URI; empty for a backend whose URI contains no namespace. */
+    static Optional<Key> pathOf(Backend backend) {
+        String[] parts = backend.address().split("\\?namespace=", 2);
+        return parts.length == 2 ? Optional.of(Key.of(parts[1])) : Optional.empty();
+    }
+
+    Place place() throws InterruptedException {
+        return await("looking for other namespaces", () -> PlaceSurvey.of(backend, session));
+    }
+
     // Generations.
 
     /** Reads the generation of the namespaces above this one. */
@@ -124,41 +166,28 @@ final class OpenNamespace implements AutoCloseable {
         return generationChanged.get();
     }
 
-    /**
-     * The namespace's own generation.
-     *
-     * @param entry empty in the first generation
-     * @param revision a revision of the backend at which this was true, and no earlier than the call that read it
-     */
-    record Marker(Optional<Entry> entry, long revision) {
-
-        /**
-         * Returns the generation. One that cannot be read counts as an unfinished restore, which a new one replaces.
-         */
-        Generation generation() {
-            return entry.map(found -> Generation.parse(found.value())
-                            .orElse(Generation.FIRST.in(Generation.State.RESTORING, "", "")))
-                    .orElse(Generation.FIRST);
-        }
-
-        /** Returns the change to another generation, which fails if the entry has changed meanwhile. */
-        Op changeTo(Generation next) {
-            return entry.isPresent()
-                    ? new Op.Update(Generation.KEY, next.format(), entry.get().modRevision())
-                    : new Op.Create(Generation.KEY, next.format(), Op.Lifetime.PERSISTENT);
-        }
+    Marker marker() throws InterruptedException {
+        return new Marker(await("reading the generation", () -> session.snapshot(Generation.KEY)));
     }
 
-    Marker marker() throws InterruptedException {
-        Snapshot snapshot = await("reading the generation", () -> session.snapshot(Generation.KEY));
-        return new Marker(snapshot.entry(Generation.KEY), snapshot.revision());
+    /** Describes a step for the audit log. */
+    AuditedAction action(String action, String subject) {
+        return context.auditLog().action(action, subject);
     }
 
     /** Commits a change of the generation, and returns its revision. */
     long change(Commit commit) throws InterruptedException {
+        return revisionOf(() -> session.commit(commit));
+    }
+
+    /** Commits a change of the generation together with its record in the audit log. */
+    long change(Commit commit, AuditedAction action) throws InterruptedException {
+        return revisionOf(() -> action.commit(session, commit));
+    }
+
+    private long revisionOf(Supplier<CompletableFuture<CommitResult>> commit) throws InterruptedException {
         try {
-            return await("changing the generation", () -> session.commit(commit))
-                    .revision();
+            return await("changing the generation", commit).revision();
         } catch (CommitFailedException e) {
             throw takenOver();
         }
@@ -190,8 +219,18 @@ final class OpenNamespace implements AutoCloseable {
 
     // Clients.
 
+    List<OpenSession> sessions() throws InterruptedException {
+        return await("listing the sessions", backend::sessions);
+    }
+
+    /** Returns whether a session is this one, or that of the calling client. */
+    boolean isOwn(SessionId id) {
+        Session caller = context.openSession();
+        return id.equals(session.id()) || (caller != null && id.equals(caller.id()) && isOnCallersBackend);
+    }
+
     Duration longestSessionTimeout() throws InterruptedException {
-        return await("listing the sessions", backend::sessions).stream()
+        return sessions().stream()
                 .flatMap(open -> open.timeout().stream())
                 .reduce(USUAL_SESSION_TIMEOUT, (one, other) -> one.compareTo(other) > 0 ? one : other);
     }
@@ -201,7 +240,7 @@ final class OpenNamespace implements AutoCloseable {
      * removes those of a client that does not answer.
      */
     void awaitRelease(List<Key> tickets, BackupOptions options) throws InterruptedException {
-        if (options.clientsStopped() || tickets.isEmpty()) {
+        if (tickets.isEmpty()) {
             return;
         }
         // A change of leader can double the time until a session expires.

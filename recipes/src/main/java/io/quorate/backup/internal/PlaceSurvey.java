@@ -37,7 +37,7 @@ public final class PlaceSurvey {
     private static final String ADAPTER = "quorate";
 
     /** The first segments of the keys of all recipes. */
-    private static final Set<String> ROOTS = Set.of(
+    static final Set<String> ROOTS = Set.of(
             "atomic-longs",
             "atomic-values",
             "barriers",

@@ -2,17 +2,21 @@ package io.quorate.backup.internal;
 
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.SessionId;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Progress;
+import io.quorate.lease.TicketNote;
 import io.quorate.spi.Export;
 import io.quorate.spi.Generation;
 import io.quorate.spi.TicketName;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Sorts the exported entries of a namespace into data, tickets and generations, and passes the data on. */
@@ -28,6 +32,12 @@ final class Survey {
     }
 
     final List<Key> tickets = new ArrayList<>();
+
+    /** The sessions that own entries. */
+    final Set<SessionId> owners = new HashSet<>();
+
+    /** The owner names of the sessions that have tickets. */
+    final Map<SessionId, String> ticketOwners = new HashMap<>();
 
     /** The generations of this namespace and of those below it, by the keys of the namespaces. */
     final Map<Key, Generation> generations = new HashMap<>();
@@ -67,9 +77,14 @@ final class Survey {
         Entry entry = item.entry();
         Key key = entry.key();
         highestRevision = Math.max(highestRevision, entry.modRevision());
-        if (entry.isSessionOwned()) {
+        SessionId owner = entry.owner();
+        if (owner != null) {
+            owners.add(owner);
             if (TicketName.isReserved(key.name())) {
                 tickets.add(key);
+                entry.optionalValue()
+                        .ifPresent(note ->
+                                ticketOwners.put(owner, TicketNote.of(note).owner()));
             }
             return;
         }

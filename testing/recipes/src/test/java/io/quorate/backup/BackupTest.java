@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.Admin;
+import io.quorate.AuditRecord;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
@@ -68,11 +69,17 @@ final class BackupTest extends RecipeContract {
         return client.admin();
     }
 
-    private static BackupOptions.Builder at(Instant time) {
-        return BackupOptions.builder().clock(InstantSource.fixed(time)).clientsStopped(true);
+    /** Returns options for namespaces that stand for backends, and whose idle clients stay connected. */
+    private BackupOptions.Builder at(Instant time) {
+        return BackupOptions.builder()
+                .clock(InstantSource.fixed(time))
+                .clientsStopped(true)
+                .saveDirectory(directory)
+                .allow(Doubt.OTHER_NAMESPACE, Doubt.SHARED_BACKEND)
+                .confirmation(loss -> !loss.contains("entries of the target"));
     }
 
-    private static BackupOptions.Builder replacing() {
+    private BackupOptions.Builder replacing() {
         return at(NOW).replace(true).confirmation(loss -> true);
     }
 
@@ -117,13 +124,16 @@ final class BackupTest extends RecipeContract {
         Path file = backupOfOneKey();
         Files.createFile(directory.resolve(".source.backup.4711.tmp"));
 
-        assertThatThrownBy(() -> admin("empty").backup(file)).isInstanceOf(TransferRefusedException.class);
+        assertThatThrownBy(() -> admin("source").backup(file)).isInstanceOf(TransferRefusedException.class);
         assertThat(Admin.checkBackup(file).entriesByRoot()).containsExactly(Map.entry("data", 2L));
 
-        assertThat(admin("empty").backup(file, replacing().build()).entries()).isZero();
+        assertThatThrownBy(() -> admin("empty")
+                        .backup(file, replacing().allow(Doubt.EMPTY_SOURCE).build()))
+                .hasMessageContaining("other-data");
+        admin("source").backup(file, replacing().build());
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         try (Stream<Path> files = Files.list(directory)) {
-            assertThat(files).containsExactly(file);
+            assertThat(files).containsExactlyInAnyOrder(file, Path.of(file + ".previous"));
         }
     }
 
@@ -157,11 +167,19 @@ final class BackupTest extends RecipeContract {
         Entry stale = client.get(KEY).orElseThrow();
 
         assertThatThrownBy(() -> admin("source").restore(file, at(NOW).build())).hasMessageContaining("not empty");
-        assertThatThrownBy(() ->
-                        admin("source").restore(file, at(NOW).replace(true).build()))
+        assertThatThrownBy(() -> admin("source")
+                        .restore(
+                                file,
+                                at(NOW).replace(true).allow(Doubt.LIVE_TARGET).build()))
                 .hasMessageContaining("not confirmed");
         assertThat(lease.isHeld()).isTrue();
-        admin("source").restore(file, replacing().clientsStopped(false).build());
+        admin("source")
+                .restore(
+                        file,
+                        replacing()
+                                .allow(Doubt.LIVE_TARGET)
+                                .clientsStopped(false)
+                                .build());
 
         assertThat(lease.isHeld()).isFalse();
         assertThatThrownBy(
@@ -240,7 +258,7 @@ final class BackupTest extends RecipeContract {
                 .move(
                         shiftedTo("target"),
                         "elsewhere",
-                        at(NOW).clientsStopped(false).build());
+                        at(NOW).clientsStopped(true).build());
 
         assertThat(lease.isHeld()).isFalse();
         try (LockLease next = client("target").lock("orders").acquire()) {
@@ -264,12 +282,14 @@ final class BackupTest extends RecipeContract {
                                 .move(dying(shiftedTo(to), left), to, at(NOW).build()));
                 assertThat(Stream.of(from, to).filter(this::servesTheKey)).hasSizeLessThan(2);
 
-                boolean isCancelled = cancels && catchThrowable(admin(from)::cancelMove) == null;
+                boolean isCancelled =
+                        cancels && catchThrowable(() -> admin(from).cancelMove(shiftedTo(to))) == null;
                 if (!isCancelled) {
                     admin(from).move(shiftedTo(to), to, at(NOW).build());
                 }
 
                 assertThat(Stream.of(from, to).filter(this::servesTheKey)).containsExactly(isCancelled ? from : to);
+                assertThat(client(to).get(KEY).isPresent()).isEqualTo(!isCancelled);
                 endings.add(death == null ? "complete" : cancels ? "cancelled " + isCancelled : "finished");
             }
         }
@@ -330,25 +350,97 @@ final class BackupTest extends RecipeContract {
     @Test
     void restoreAsksBeforeItOpensANamespaceThatHasMoved() throws Exception {
         Path file = backupOfOneKey();
-        admin("outer/inner").move(shiftedTo("target"), "elsewhere", at(NOW).build());
+        admin("outer/inner")
+                .move(
+                        shiftedTo("target"),
+                        "elsewhere",
+                        at(NOW).allow(Doubt.EMPTY_SOURCE).build());
 
         for (String namespace : List.of("outer", "outer/inner")) {
-            assertThatThrownBy(() ->
-                            admin(namespace).restore(file, at(NOW).replace(true).build()))
+            assertThatThrownBy(() -> admin(namespace).restore(file, replacing().build()))
                     .hasMessageContaining("has moved to elsewhere");
         }
     }
 
     @Test
-    void questionShowsThatTheSourceOfAMoveIsEmpty() throws Exception {
-        backupOfOneKey();
+    void confirmationDoesNotAcceptAnEmptySource() throws Exception {
+        client("orders").atomicLong("sold").addAndGet(1);
 
-        assertThatThrownBy(() -> admin("typo")
-                        .move(
-                                shiftedTo("source"),
-                                "there",
-                                at(NOW).replace(true).build()))
-                .hasMessageContaining("replaced by 0 entries of /typo");
+        assertThatThrownBy(() -> admin("order")
+                        .move(shiftedTo("target"), "there", replacing().build()))
+                .hasMessageContainingAll("this backend has /orders", "empty-source");
+    }
+
+    @Test
+    void wholeTreeWithOtherNamespacesRaisesDoubts() throws Exception {
+        Path file = directory.resolve("all.backup");
+        client("all/shop").atomicLong("sold").addAndGet(1);
+        admin("all").backup(file, at(NOW).build());
+        client("all/billing").atomicLong("sold").addAndGet(1);
+
+        assertThatThrownBy(() -> admin("all").restore(file, replacing().build()))
+                .hasMessageContainingAll("/billing", "other-data");
+        assertThatThrownBy(() -> admin("all")
+                        .move(shiftedTo("target"), "there", replacing().build()))
+                .hasMessageContaining("nested-namespaces");
+        admin("all/shop").move(shiftedTo("target"), "there", at(NOW).build());
+        assertThatThrownBy(() -> admin("all").backup(file, replacing().build()))
+                .hasMessageContainingAll("/shop has moved to there", "closed-part");
+        assertThatThrownBy(() -> admin("all/shop/eu").backup(file, replacing().build()))
+                .hasMessageContaining("outdated-source");
+    }
+
+    @Test
+    void restoreThatStopsAtAnyCommitLeavesAWayBack() throws Exception {
+        Path file = backupOfOneKey();
+        Set<String> ways = new HashSet<>();
+        for (int commits = 0; !ways.contains("complete"); commits++) {
+            String to = "to-" + commits;
+            client(to).commit(Commit.builder().create(KEY, Bytes.utf8(to)).build());
+            long token;
+            try (LockLease lease = client(to).lock("orders").acquire()) {
+                token = lease.token();
+            }
+            Path saved = Files.createDirectory(directory.resolve(to));
+            Admin killed = admin(to, dying(fixture().backend(), new AtomicInteger(commits)));
+            Throwable death = catchThrowable(
+                    () -> killed.restore(file, replacing().saveDirectory(saved).build()));
+
+            boolean isCancelled = death != null && catchThrowable(admin(to)::cancelRestore) == null;
+            if (!isCancelled) {
+                try (Stream<Path> files = Files.list(saved)) {
+                    admin(to)
+                            .restore(
+                                    files.findFirst().orElseThrow(), replacing().build());
+                }
+            }
+
+            assertThat(client(to).get(KEY).orElseThrow().value()).isEqualTo(Bytes.utf8(to));
+            assertThat(client(to).lock("orders").acquire().token()).isGreaterThan(token);
+            ways.add(death == null ? "complete" : "cancelled " + isCancelled);
+        }
+        assertThat(ways).contains("cancelled true", "cancelled false");
+    }
+
+    @Test
+    void auditLogSurvivesAndCountsAsEmpty() throws Exception {
+        Path file = backupOfOneKey();
+        BackupOptions interrupted = at(NOW).clientsStopped(false)
+                .progress(progress -> {
+                    if (progress.step() == Progress.Step.WAITING_FOR_OLD_SESSIONS) {
+                        Thread.currentThread().interrupt();
+                    }
+                })
+                .build();
+        assertThatThrownBy(() -> admin("first").restore(file, interrupted)).isInstanceOf(InterruptedException.class);
+        admin("first").restore(file, at(NOW).build());
+        admin("first").move(shiftedTo("second"), "second", at(NOW).build());
+        admin("second").move(shiftedTo("first"), "first", replacing().build());
+
+        assertThat(await(client("first").admin().auditLog()))
+                .extracting(AuditRecord::action)
+                .filteredOn(action -> !action.endsWith(" begin"))
+                .containsExactly("move", "move", "move", "restore", "restore cancel");
     }
 
     @Test

@@ -6,8 +6,6 @@ import picocli.CommandLine.ParseResult;
 enum Access {
     /** Fails, and creates nothing. */
     EXISTING,
-    /** Like {@link #EXISTING}, but needs exact revisions from its first read on. */
-    MOVING,
     /** Warns, creates nothing, and runs on, because an application may start later. */
     WATCHING,
     /** Writes the first data of a backend. */
@@ -19,8 +17,8 @@ enum Access {
         return switch (subcommand.commandSpec().qualifiedName()) {
             case "quorate lock", "quorate lead" -> HOLDING;
             case "quorate inspect", "quorate config watch" -> WATCHING;
-            case "quorate restore", "quorate config apply", "quorate config publish" -> CREATING;
-            case "quorate move" -> MOVING;
+            case "quorate restore" -> subcommand.hasMatchedOption("--cancel") ? EXISTING : CREATING;
+            case "quorate config apply", "quorate config publish" -> CREATING;
             default -> EXISTING;
         };
     }

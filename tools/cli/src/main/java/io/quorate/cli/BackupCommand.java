@@ -29,24 +29,25 @@ final class BackupCommand implements Callable<Integer> {
     @Mixin
     private Dialog dialog = new Dialog();
 
+    @Mixin
+    private TransferDialog transfer = new TransferDialog();
+
     @Parameters(paramLabel = "FILE", description = "The file to write.")
     @SuppressWarnings("NullAway.Init")
     private Path file;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        BackupOptions options = BackupOptions.builder()
-                .progress(dialog::report)
-                .confirmation(dialog::confirm)
-                .build();
+        BackupOptions options = transfer.options(dialog).build();
+        transfer.ifInterrupted("the backend is unchanged, and " + file + " is either unchanged or complete");
         try (Quorate quorate = parent.openLazily()) {
-            BackupSummary summary = quorate.admin().backup(file, options);
-            if (summary.entries() == 0) {
-                dialog.say("note: the backup is empty. If you expected entries, check the URI and the namespace");
-            }
-            print(summary, parent.output());
+            return transfer.run(dialog, () -> {
+                TransferDialog.checkSourceExists(parent, options);
+                BackupSummary summary = quorate.admin().backup(file, options);
+                dialog.say("wrote " + file.toAbsolutePath());
+                print(summary, parent.output());
+            });
         }
-        return 0;
     }
 
     static void print(BackupSummary summary, Output output) {

@@ -7,6 +7,9 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -37,21 +40,43 @@ final class Dialog {
             return true;
         }
         say("If you continue, " + loss + ". Type yes to continue:");
+        Optional<String> answer = readAnswer();
+        if (answer.isEmpty() && !Thread.currentThread().isInterrupted()) {
+            say("There is no answer. In a script, give --yes.");
+        }
+        return answer.filter("yes"::equalsIgnoreCase).isPresent();
+    }
+
+    /** Names a likely mistake, and returns whether the operator types a word. {@code --yes} refuses without asking. */
+    boolean confirmByWord(String finding, String word) {
+        if (yes) {
+            return false;
+        }
+        say("This looks wrong: " + finding + ". Type " + word + " to continue:");
+        return readAnswer().filter(word::equals).isPresent();
+    }
+
+    /** Reads a line on another thread, so that an interrupt ends the wait. The interrupt is kept. */
+    private Optional<String> readAnswer() {
+        FutureTask<Optional<String>> line = new FutureTask<>(() -> Optional.ofNullable(answers.readLine()));
+        Thread reader = new Thread(line, "quorate-answer");
+        reader.setDaemon(true);
+        reader.start();
         try {
-            String answer = answers.readLine();
-            if (answer == null) {
-                say("There is no answer. In a script, give --yes.");
-            }
-            return answer != null && answer.strip().equalsIgnoreCase("yes");
-        } catch (IOException e) {
-            throw new UncheckedIOException("the answer cannot be read; give --yes", e);
+            return line.get().map(String::strip);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            throw new UncheckedIOException("the answer cannot be read; give --yes", new IOException(e.getCause()));
         }
     }
 
     /** Prints a line for each new step, and one every two seconds. */
     void report(Progress progress) {
         long now = System.nanoTime();
-        if (progress.step() == lastStep && now - lastReport < REPORT_INTERVAL_NANOS) {
+        boolean isComplete = progress.total() > 0 && progress.done() == progress.total();
+        if (progress.step() == lastStep && !isComplete && now - lastReport < REPORT_INTERVAL_NANOS) {
             return;
         }
         lastStep = progress.step();
@@ -65,7 +90,7 @@ final class Dialog {
                     case DELETING -> "deleted " + count + " entries";
                     case RESTORING -> "wrote " + count + " entries";
                     case WAITING_FOR_OLD_SESSIONS ->
-                        "waiting for the old leases to end (see --clients-stopped): " + count + " s";
+                        "waiting for the old leases to end (Ctrl-C cancels; see --clients-stopped): " + count + " s";
                 });
     }
 

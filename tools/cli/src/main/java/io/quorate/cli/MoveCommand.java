@@ -1,11 +1,14 @@
 package io.quorate.cli;
 
+import io.quorate.Admin;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.RestoreResult;
+import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
+import io.quorate.spi.Place;
 import java.io.IOException;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,20 +21,10 @@ import picocli.CommandLine.ParentCommand;
         footer = {
             "",
             "Clients cannot work until they have the new URI."
-                    + " If the command is interrupted, run it again or cancel the move.",
+                    + " If the command is killed, run it again or cancel the move.",
             "Example: quorate move --to postgresql://app@db.example/shop"
         })
 final class MoveCommand implements Callable<Integer> {
-
-    /** One of the two is given. */
-    static final class Action {
-
-        @Option(names = "--to", required = true, paramLabel = "URI", description = "The new backend.")
-        private String to = "";
-
-        @Option(names = "--cancel", required = true, description = "Opens the source of an interrupted move again.")
-        private boolean cancel;
-    }
 
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
@@ -41,34 +34,55 @@ final class MoveCommand implements Callable<Integer> {
     private Dialog dialog = new Dialog();
 
     @Mixin
+    private TransferDialog transfer = new TransferDialog();
+
+    @Mixin
     private TargetOptions target = new TargetOptions();
 
     @Mixin
     private Credentials.OfTarget credentials = new Credentials.OfTarget();
 
-    @ArgGroup(multiplicity = "1")
-    private Action action = new Action();
+    @Option(names = "--to", paramLabel = "URI", description = "The new backend.")
+    private String to = "";
+
+    @Option(names = "--cancel", description = "Opens the source of an unfinished move again, and with --to its target.")
+    private boolean cancel;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try (Quorate quorate = parent.openLazily()) {
-            if (action.cancel) {
-                boolean cancelled = quorate.admin().cancelMove();
-                parent.output().line(cancelled ? "the move is cancelled" : "no move is in progress", cancelled);
-            } else {
-                TargetOptions.print(move(quorate), dialog, parent.output());
-            }
+        if (to.isEmpty() && !cancel) {
+            throw new IllegalArgumentException("name the new backend with --to, or give --cancel");
         }
-        return 0;
+        Credentials given = credentials.with(parent.environment());
+        try (Quorate quorate = cancel ? parent.openWithoutSetup() : parent.openLazily()) {
+            return transfer.run(dialog, cancel ? () -> cancel(quorate, given) : () -> move(quorate.admin(), given));
+        }
     }
 
-    private RestoreResult move(Quorate quorate) throws IOException, InterruptedException {
-        BackupOptions options = target.with(dialog).build();
-        Credentials given = credentials.with(parent.environment());
-        if (given.isEmpty()) {
-            return quorate.admin().move(action.to, options);
+    private void move(Admin admin, Credentials given) throws IOException, InterruptedException {
+        BackupOptions options = target.addTo(transfer.options(dialog)).build();
+        TransferDialog.checkSourceExists(parent, options);
+        RestoreResult result = given.isEmpty()
+                ? admin.move(to, options)
+                : admin.move(parent.backend(to, given), to.replaceFirst("\\?.*", ""), options);
+        TargetOptions.print(result, dialog, parent.output());
+    }
+
+    private void cancel(Quorate quorate, Credentials given) throws InterruptedException {
+        transfer.ifInterrupted("the source and the target may still be closed");
+        boolean cancelled;
+        if (to.isEmpty()) {
+            cancelled = quorate.admin().cancelMove();
+            dialog.say("note: a target stays closed until you also give --to");
+        } else {
+            String uri = Uris.deferringSetup(Uris.existing(to));
+            try (Backend backend = given.isEmpty() ? Backends.create(uri) : parent.backend(uri, given)) {
+                dialog.say("target: "
+                        + Place.nameOf(
+                                backend, quorate.context().sessionOptions().namespace()));
+                cancelled = quorate.admin().cancelMove(backend);
+            }
         }
-        String location = action.to.replaceFirst("\\?.*", "");
-        return quorate.admin().move(parent.backend(action.to, given), location, options);
+        parent.output().line(cancelled ? "the move is cancelled" : "no move is in progress", cancelled);
     }
 }

@@ -101,8 +101,13 @@ final class Notices implements AutoCloseable {
     /** Returns a command for the same place, which the operator can paste into a shell. */
     String command(Object... arguments) {
         return Stream.concat(Stream.of(arguments).map(String::valueOf), locatingOptions.stream())
-                .map(word -> word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+                .map(Notices::quoted)
                 .collect(Collectors.joining(" ", "quorate ", ""));
+    }
+
+    /** Quotes a word for a shell, if it needs that. */
+    static String quoted(String word) {
+        return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
     private synchronized void interrupted() {

@@ -344,7 +344,20 @@ public final class QuorateCommand implements Runnable {
 
     /** Returns a client without a session, because a namespace refuses sessions during a restore or a move. */
     Quorate openLazily() {
-        String backendUri = access.creates() || access == Access.MOVING ? uri() : Uris.deferringSetup(uri());
+        return openLazily(uri());
+    }
+
+    /** Returns a client as {@link #openLazily()} does, whose sessions create no ZooKeeper node before they write. */
+    Quorate openWithoutSetup() {
+        return openLazily(Uris.deferringSetup(uri()));
+    }
+
+    /** Returns whether a session would create the path of the URI. */
+    boolean hasZooKeeperPath() {
+        return uri().matches("(?i)zookeeper://[^/?]*/[^?].*");
+    }
+
+    private Quorate openLazily(String backendUri) {
         Credentials given = credentials.with(environment);
         Quorate quorate =
                 given.isEmpty() ? builder().openLazily(backendUri) : builder().openLazily(backend(backendUri, given));

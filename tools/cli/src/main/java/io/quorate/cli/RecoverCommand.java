@@ -1,13 +1,17 @@
 package io.quorate.cli;
 
+import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Progress;
+import io.quorate.backup.TransferRefusedException;
 import io.quorate.embedded.ClusterRecovery;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,6 +37,9 @@ final class RecoverCommand implements Callable<Integer> {
     @Mixin
     private Dialog dialog = new Dialog();
 
+    @Mixin
+    private TransferDialog transfer = new TransferDialog();
+
     @Parameters(paramLabel = "DIRECTORY", description = "The data directory.")
     private String directory = "";
 
@@ -52,31 +59,51 @@ final class RecoverCommand implements Callable<Integer> {
                     "The longest session timeout of all clients. The default is 60s, the longest that members grant.")
     private Duration longestSessionTimeout = Duration.ZERO;
 
+    @Option(
+            names = "--save-in",
+            paramLabel = "DIRECTORY",
+            description = "Where the copy of the directory is saved first. The default is the directory itself.")
+    private @Nullable Path saveIn;
+
     @Override
-    public Integer call() throws InterruptedException {
-        try (ClusterRecovery recovery = ClusterRecovery.open(Path.of(directory.replaceFirst("^embedded:", "")))) {
+    public Integer call() throws IOException, InterruptedException {
+        try {
+            return transfer.run(dialog, this::recover);
+        } catch (IllegalStateException e) {
+            dialog.say("quorate: " + e.getMessage());
+            return QuorateCommand.FAILED;
+        }
+    }
+
+    private void recover() throws InterruptedException {
+        Path path = Path.of(directory.replaceFirst("^embedded:", "")).toAbsolutePath();
+        BackupOptions options = transfer.options(dialog)
+                .saveDirectory(saveIn == null ? path : saveIn)
+                .build();
+        try (ClusterRecovery recovery = ClusterRecovery.open(path)) {
+            parent.announce(path
+                    + recovery.cluster().map(name -> ", of the cluster " + name).orElse(""));
             Map<String, Object> found = new LinkedHashMap<>();
             found.put("member", recovery.member());
             found.put("revision", recovery.revision());
             found.put("entries", recovery.entries());
             recovery.lastWrite().ifPresent(time -> found.put("lastWrite", time));
             if (!check) {
+                recovery.check(options);
                 if (!dialog.confirm(loss(recovery))) {
-                    dialog.say("quorate: nothing was changed");
-                    return QuorateCommand.FAILED;
+                    throw new TransferRefusedException("nothing was changed");
                 }
                 waitForOldSessions();
+                transfer.ifInterrupted("the recovery is not complete, and the member may refuse to start until it is");
                 found.put(
                         "tokensAbove",
                         recovery.complete(
-                                parent.operator().name(), parent.operator().reason()));
+                                options,
+                                parent.operator().name(),
+                                parent.operator().reason()));
                 dialog.say(nextSteps(recovery));
             }
             parent.output().item(found);
-            return 0;
-        } catch (IllegalStateException e) {
-            dialog.say("quorate: " + e.getMessage());
-            return QuorateCommand.FAILED;
         }
     }
 

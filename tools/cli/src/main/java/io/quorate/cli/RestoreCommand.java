@@ -6,6 +6,7 @@ import io.quorate.backup.BackupOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,7 +19,7 @@ import picocli.CommandLine.ParentCommand;
         description = "Writes a backup of any backend into an empty namespace. Tokens and ids keep rising.",
         footer = {
             "",
-            "Tasks and due times since the backup run again. If the command is interrupted, run it again.",
+            "Tasks and due times since the backup run again. If the command is killed, run it again or cancel it.",
             "Example: quorate restore shop.backup"
         })
 final class RestoreCommand implements Callable<Integer> {
@@ -31,11 +32,16 @@ final class RestoreCommand implements Callable<Integer> {
     private Dialog dialog = new Dialog();
 
     @Mixin
+    private TransferDialog transfer = new TransferDialog();
+
+    @Mixin
     private TargetOptions target = new TargetOptions();
 
-    @Parameters(paramLabel = "FILE", description = "The backup.")
-    @SuppressWarnings("NullAway.Init")
-    private Path file;
+    @Parameters(paramLabel = "FILE", arity = "0..1", description = "The backup.")
+    private @Nullable Path file;
+
+    @Option(names = "--cancel", description = "Opens the target of an unfinished restore again, as it was before.")
+    private boolean cancel;
 
     @Option(names = "--check", description = "Only checks the file and shows its content. Needs no backend.")
     private boolean check;
@@ -48,14 +54,33 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (cancel && !check) {
+            return cancel();
+        }
+        Path backup = file;
+        if (backup == null) {
+            throw new IllegalArgumentException("name the backup, as in: quorate restore shop.backup");
+        }
         if (check) {
-            BackupCommand.print(Admin.checkBackup(file), parent.output());
+            BackupCommand.print(Admin.checkBackup(backup), parent.output());
             return 0;
         }
+        BackupOptions options =
+                target.addTo(transfer.options(dialog)).tokensAbove(tokensAbove).build();
         try (Quorate quorate = parent.openLazily()) {
-            BackupOptions options = target.with(dialog).tokensAbove(tokensAbove).build();
-            TargetOptions.print(quorate.admin().restore(file, options), dialog, parent.output());
+            return transfer.run(
+                    dialog,
+                    () -> TargetOptions.print(quorate.admin().restore(backup, options), dialog, parent.output()));
         }
-        return 0;
+    }
+
+    private int cancel() throws IOException, InterruptedException {
+        try (Quorate quorate = parent.openWithoutSetup()) {
+            transfer.ifInterrupted("the namespace may still be closed");
+            return transfer.run(dialog, () -> {
+                boolean cancelled = quorate.admin().cancelRestore();
+                parent.output().line(cancelled ? "the restore is cancelled" : "no restore is in progress", cancelled);
+            });
+        }
     }
 }

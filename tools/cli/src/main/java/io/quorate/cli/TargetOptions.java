@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.RestoreResult;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,7 +12,7 @@ import picocli.CommandLine.Option;
 /** The options of the commands that write into a namespace. */
 final class TargetOptions {
 
-    @Option(names = "--replace", description = "Deletes the entries that the target has. By default it must be empty.")
+    @Option(names = "--replace", description = "Saves and deletes the target's entries. By default it must be empty.")
     private boolean replace;
 
     @Option(
@@ -26,12 +27,18 @@ final class TargetOptions {
                     + " or more if the backend knows of more.")
     private @Nullable Duration longestSessionTimeout;
 
-    BackupOptions.Builder with(Dialog dialog) {
-        BackupOptions.Builder options = BackupOptions.builder()
-                .progress(dialog::report)
-                .confirmation(dialog::confirm)
-                .replace(replace)
-                .clientsStopped(clientsStopped);
+    @Option(
+            names = "--save-in",
+            paramLabel = "DIRECTORY",
+            description = "Where --replace saves the target's entries. The default is beside the backup,"
+                    + " or the working directory for a move.")
+    private @Nullable Path saveIn;
+
+    BackupOptions.Builder addTo(BackupOptions.Builder options) {
+        options.replace(replace).clientsStopped(clientsStopped);
+        if (saveIn != null) {
+            options.saveDirectory(saveIn);
+        }
         if (longestSessionTimeout != null) {
             options.longestSessionTimeout(longestSessionTimeout);
         }
@@ -43,6 +50,7 @@ final class TargetOptions {
         Map<String, Object> item = new LinkedHashMap<>();
         item.put("entries", result.entries());
         item.put("tokensAbove", result.revision());
+        result.replaced().ifPresent(file -> item.put("replaced", file.toString()));
         output.item(item);
     }
 }

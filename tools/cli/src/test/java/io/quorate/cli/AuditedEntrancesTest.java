@@ -184,7 +184,7 @@ final class AuditedEntrancesTest {
         }
 
         // AuditTransferTest runs these on all backends.
-        covered.addAll(List.of("restore", "move", "cancelMove"));
+        covered.addAll(List.of("restore", "move", "cancelMove", "cancelRestore"));
         assertThat(methods(Admin.class).filter(name -> !name.matches(READING_METHODS)))
                 .hasSameElementsAs(covered);
         assertThat(methods(EnsembleMemberMXBean.class))

@@ -22,13 +22,13 @@ final class BackupPageTest {
         String source = backends.create(TestBackends.Kind.EMBEDDED);
         String target = backends.create(TestBackends.Kind.EMBEDDED);
         Map<String, String> places = Map.of(
-                "zookeeper://localhost:2181/shop",
+                "zookeeper://localhost:2181",
                 source,
                 "postgresql://app@db.example/shop",
                 target,
                 "shop.backup",
                 directory.resolve("shop.backup").toString());
-        try (Quorate quorate = Quorate.open(source)) {
+        try (Quorate quorate = Quorate.open(source + "/shop")) {
             quorate.atomicLong("sold").addAndGet(42);
         }
 
@@ -44,7 +44,7 @@ final class BackupPageTest {
                             .toArray());
         }
 
-        try (Quorate quorate = Quorate.open(target)) {
+        try (Quorate quorate = Quorate.open(target + "/shop")) {
             assertThat(quorate.atomicLong("sold").get()).isEqualTo(42);
         }
     }

@@ -90,7 +90,7 @@ final class InterruptedCommandsTest {
         assertComplete(uri, oldToken);
     }
 
-    private static Process start(Path temporary, Object... arguments) throws IOException {
+    static Process start(Path temporary, Object... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -126,14 +126,16 @@ final class InterruptedCommandsTest {
             run(0, backup);
 
             String restored = backends.create(Kind.EMBEDDED);
-            Object[] restore = {"restore", file, "--uri", restored, "--clients-stopped"};
+            // Behind a ZooKeeper port, the session of a killed command looks like a client.
+            Object[] restore = {"restore", file, "--uri", restored, "--clients-stopped", "--yes", "--allow=live-target"
+            };
             kill(1_200, restore);
             assertCompleteOrRefused(restored, token);
             run(0, restore);
             assertComplete(restored, token);
 
             Path data = directory.resolve("data-" + round);
-            Object[] move = {"move", "--uri", source, "--to", "embedded:" + data};
+            Object[] move = {"move", "--uri", source, "--to", "embedded:" + data, "--yes"};
             kill(3_500, move);
             run(0, move);
             assertComplete("embedded:" + data, token);
@@ -167,7 +169,7 @@ final class InterruptedCommandsTest {
 
             String uri = "embedded:" + disk.resolve("data");
             failsAndThenFinishes(
-                    disk, () -> Admin.checkBackup(file), "restore", file, "--uri", uri, "--clients-stopped");
+                    disk, () -> Admin.checkBackup(file), "restore", file, "--uri", uri, "--clients-stopped", "--yes");
             Object[] recover = {"recover", disk.resolve("data"), "--yes", "--clients-stopped"};
             failsAndThenFinishes(disk, () -> run(0, "recover", "--check", disk.resolve("data")), recover);
             assertComplete(uri, token);

@@ -144,8 +144,12 @@ final class LostDataPageTest {
         try (Quorate application = Quorate.open(uri)) {
             application.atomicLong("sold").addAndGet(1);
             assertThat(runNext()).contains("/atomic-longs");
-            assertThat(run(commands.element(), "", QuorateCommand.FAILED)).contains("give --yes");
-            assertThat(runNext()).contains("of the target and their parents are deleted");
+            assertThat(run(commands.element(), "yes\nyes\n", QuorateCommand.FAILED))
+                    .contains("--allow live-target");
+            assertThat(run(commands.element(), "live-target\n", QuorateCommand.FAILED))
+                    .contains("give --yes");
+            assertThat(run(commands.remove(), "live-target\nyes\n", 0))
+                    .contains("of the target and their parents are deleted");
 
             assertThat(application.atomicLong("sold").addAndGet(1)).isEqualTo(43);
         }
@@ -172,27 +176,32 @@ final class LostDataPageTest {
             String target = backends.create(Kind.EMBEDDED);
             places.put("zookeeper://localhost:2181", source);
             places.put("postgresql://app@db.example/shop", target);
-            interruptMove(source, target);
+            killMove(source, target);
             assertThatThrownBy(() -> token(source)).hasMessageContaining("is moving to");
             assertThatThrownBy(() -> token(target)).hasMessageContaining("is not complete");
 
             runNext();
 
             assertThat(token(finishes ? target : source)).isPositive();
-            assertThatThrownBy(() -> token(finishes ? source : target)).isInstanceOf(BackendUnavailableException.class);
+            if (finishes) {
+                assertThatThrownBy(() -> token(source)).isInstanceOf(BackendUnavailableException.class);
+            } else {
+                assertThat(token(target)).isPositive();
+            }
         }
     }
 
-    private static void interruptMove(String source, String target) throws InterruptedException {
+    private static void killMove(String source, String target) throws InterruptedException {
         BackupOptions options = BackupOptions.builder()
                 .progress(progress -> {
                     if (progress.step() == Progress.Step.RESTORING) {
-                        Thread.currentThread().interrupt();
+                        throw new InternalError("ends the move without its rollback");
                     }
                 })
                 .build();
         try (Quorate operator = Quorate.open(source)) {
-            assertThatThrownBy(() -> operator.admin().move(target, options)).isInstanceOf(InterruptedException.class);
+            operator.atomicLong("sold").addAndGet(1);
+            assertThatThrownBy(() -> operator.admin().move(target, options)).isInstanceOf(InternalError.class);
         }
     }
 }

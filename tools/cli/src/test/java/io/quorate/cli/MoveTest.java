@@ -52,7 +52,9 @@ final class MoveTest {
             shop.fill(old);
             LockLease lease = shop.work(old);
 
-            run(0, "move", "--uri", source, "--to", target);
+            // Only the URI of ZooKeeper has a path. A move to PostgreSQL may drop it without a question.
+            String allow = to == Kind.POSTGRESQL ? "" : " --allow other-namespace";
+            TransferScene.succeeds("move --yes --uri " + source + " --to " + target + allow);
 
             assertThat(lease.isHeld()).isFalse();
             try (Quorate moved = Quorate.open(target)) {
@@ -93,7 +95,7 @@ final class MoveTest {
             });
             Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> acknowledged.get() > 10 && leases.size() > 10);
 
-            run(0, "move", "--uri", source, "--to", target);
+            run(0, "move", "--uri", source, "--to", target, "--yes", "--allow=other-namespace");
 
             assertThat(leases).noneMatch(LockLease::isHeld);
             assertThatThrownBy(writer::get).hasCauseInstanceOf(QuorateException.class);
@@ -108,7 +110,7 @@ final class MoveTest {
     }
 
     @Test
-    void dataMovesBackOnlyWithReplace() throws Exception {
+    void dataMovesBackOnlyWithReplace(@TempDir Path directory) throws Exception {
         String first = BACKENDS.create(Kind.EMBEDDED);
         String second = BACKENDS.create(Kind.EMBEDDED);
         run(0, "config", "publish", "prices", "discount=5", "--uri", first);
@@ -120,11 +122,19 @@ final class MoveTest {
                 .contains("has already moved");
         assertThat(run(QuorateCommand.FAILED, "move", "--uri", second, "--to", "embedded:"))
                 .contains("only in memory");
-        assertThat(run(QuorateCommand.FAILED, "move", "--uri", second, "--to", second + "/part", "--yes"))
+        assertThat(run(
+                        QuorateCommand.FAILED,
+                        "move",
+                        "--uri",
+                        second,
+                        "--to",
+                        second + "/part",
+                        "--yes",
+                        "--allow=other-namespace"))
                 .contains("lies within");
         assertThat(run(QuorateCommand.FAILED, "move", "--uri", second, "--to", first, "--yes"))
                 .contains("not empty");
-        run(0, "move", "--uri", second, "--to", first, "--replace", "--yes");
+        run(0, "move", "--uri", second, "--to", first, "--replace", "--yes", "--save-in", directory);
 
         assertThat(run(0, "config", "get", "prices", "discount", "--uri", first))
                 .contains("6");
@@ -134,9 +144,10 @@ final class MoveTest {
     @Test
     void transactionIsFencedAfterAMoveToPostgres(@TempDir Path directory) throws Exception {
         String source = BACKENDS.create(Kind.EMBEDDED);
-        Path file = directory.resolve("empty.backup");
+        run(0, "config", "publish", "prices", "discount=5", "--uri", source);
+        Path file = directory.resolve("shop.backup");
         run(0, "backup", file, "--uri", source);
-        run(0, "restore", file, "--uri", source, "--clients-stopped");
+        run(0, "restore", file, "--uri", source, "--clients-stopped", "--replace", "--yes");
         String target = BACKENDS.create(Kind.POSTGRESQL);
         run(0, "move", "--uri", source, "--to", target);
         URI place = URI.create(target);

@@ -194,7 +194,10 @@ final class ReleaseDataTest {
             client.commit(Commit.builder()
                     .update(key, Bytes.utf8("a value of the user"))
                     .build());
-            assertThat(client.admin().backup(file).entries()).isEqualTo(2);
+            assertThat(client.admin()
+                            .backup(file, ReleaseFiles.backupOptions().build())
+                            .entries())
+                    .isEqualTo(2);
         }
     }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Doubt;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
@@ -53,6 +54,7 @@ final class ReleaseFiles {
     static BackupOptions.Builder backupOptions() {
         return BackupOptions.builder()
                 .clock(InstantSource.fixed(OldInstance.START))
+                .allow(Doubt.EMPTY_SOURCE)
                 .clientsStopped(true);
     }
 

@@ -10,6 +10,7 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Doubt;
 import io.quorate.cli.TestBackends.Kind;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.spi.Listing;
@@ -78,7 +79,7 @@ final class RestoreTest {
             Path copy = Files.copy(
                     file(),
                     Files.createDirectory(directory.resolve(kind.name())).resolve("copy"));
-            run(0, "restore", copy, "--uri", target, "--clients-stopped");
+            run(0, "restore", copy, "--uri", target, "--clients-stopped", "--allow=other-namespace");
 
             try (Quorate client = Quorate.open(target)) {
                 shop.check(client);
@@ -89,14 +90,14 @@ final class RestoreTest {
 
     @Test
     void tokensRiseAboveElectionsOfZooKeeper() throws Exception {
-        run(0, "backup", file(), "--uri", BACKENDS.create(Kind.EMBEDDED));
+        run(0, "backup", file(), "--uri", BACKENDS.create(Kind.EMBEDDED), "--allow=empty-source");
         Path later = Files.createDirectory(directory.resolve("later")).resolve("shop.backup");
         long highest;
         try (TestingCluster cluster = new TestingCluster(2)) {
             cluster.start();
             String uri = "zookeeper://" + cluster.getConnectString();
-            run(0, "restore", file(), "--uri", uri, "--clients-stopped");
-            run(0, "backup", later, "--uri", uri);
+            run(0, "restore", file(), "--uri", uri, "--clients-stopped", "--allow=empty-source");
+            run(0, "backup", later, "--uri", uri, "--allow=empty-source");
             long before = token(uri);
 
             InstanceSpec server = cluster.getInstances().iterator().next();
@@ -111,7 +112,7 @@ final class RestoreTest {
 
         for (Path backup : List.of(file(), later)) {
             String target = BACKENDS.create(Kind.EMBEDDED);
-            run(0, "restore", backup, "--uri", target, "--clients-stopped");
+            run(0, "restore", backup, "--uri", target, "--clients-stopped", "--allow=empty-source");
             assertThat(token(target)).isGreaterThan(highest);
         }
     }
@@ -191,7 +192,10 @@ final class RestoreTest {
                 restored.admin()
                         .restore(
                                 directory.resolve("backup-" + i),
-                                BackupOptions.builder().clientsStopped(true).build());
+                                BackupOptions.builder()
+                                        .clientsStopped(true)
+                                        .allow(Doubt.OTHER_NAMESPACE)
+                                        .build());
                 Session session = restored.context().session().join();
                 assertThat(session.snapshot(Key.of("/accounts")).join().entries().stream()
                                 .flatMap(entry -> entry.optionalValue().stream())

@@ -1,0 +1,146 @@
+package io.quorate.backup.internal;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.Key;
+import io.quorate.Op;
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Progress;
+import io.quorate.backup.TransferRefusedException;
+import io.quorate.recipe.AuditLog;
+import io.quorate.recipe.AuditedAction;
+import io.quorate.spi.Generation;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A target that is closed to clients, and belongs to one restore or move. A later claim takes it over, and each further
+ * write of this one then fails.
+ */
+final class Claim {
+
+    final CommitChain chain;
+
+    /** The marker from before this claim. */
+    final Marker found;
+
+    private final OpenNamespace target;
+    private Generation generation;
+    private long revision;
+
+    Claim(OpenNamespace target, Marker found, Generation generation) {
+        this.target = target;
+        this.found = found;
+        this.generation = generation;
+        this.chain = new CommitChain(target, target.session.id() + "-" + found.revision());
+    }
+
+    /** Closes the namespace, and stops an earlier restore. */
+    void take(AuditedAction action) throws InterruptedException {
+        revision = target.change(takeover(), action);
+    }
+
+    private Commit takeover() {
+        Commit.Builder commit = found.closeAs(generation);
+        found.children().filter(CommitChain::isRun).forEach(commit::delete);
+        return chain.begin(commit).build();
+    }
+
+    /** Returns the revision of clients at which the new generation begins. */
+    long start() {
+        return generation.start();
+    }
+
+    /** Returns the backend's revision of the last step. */
+    long revision() {
+        return revision;
+    }
+
+    /** Lets tokens also exceed a floor. The next step stores that. */
+    void raiseTo(long floor) {
+        long more = Math.max(0, floor - generation.start());
+        generation = new Generation(
+                generation.state(), generation.offset() + more, generation.start() + more, generation.source(), "");
+    }
+
+    /** Records a step as a child of the {@link Marker}, unless an earlier claim has. */
+    void reach(Key step, String value) throws InterruptedException {
+        Commit.Builder commit = changeTo(generation.format());
+        revision = target.change((found.has(step) ? commit : commit.create(step, Bytes.utf8(value))).build());
+    }
+
+    /** Deletes all entries except the audit logs, and returns the keys of those. */
+    Set<Key> clear(BackupOptions options) throws IOException, InterruptedException {
+        NavigableSet<Key> keys = new TreeSet<>();
+        Set<Key> kept = new HashSet<>();
+        Survey.of(
+                target,
+                options,
+                item -> (AuditLog.contains(item.entry().key()) ? kept : keys)
+                        .add(item.entry().key()));
+        long done = 0;
+        for (Key key : keys.descendingSet()) {
+            if (done++ % Restore.REPORT_INTERVAL == 0) {
+                options.progress().accept(new Progress(Progress.Step.DELETING, done - 1, keys.size()));
+            }
+            chain.delete(key);
+        }
+        chain.flush();
+        return kept;
+    }
+
+    /** Opens the namespace in its new generation. */
+    void activate(AuditedAction action) throws InterruptedException {
+        end(generation.in(Generation.State.ACTIVE, generation.source(), "").format(), action);
+    }
+
+    /**
+     * Gives a closed target its former state.
+     *
+     * @throws TransferRefusedException if the deletion of its former entries has begun
+     */
+    static void cancel(OpenNamespace target, Marker marker) throws InterruptedException {
+        if (marker.replaced().isPresent()) {
+            throw new TransferRefusedException(target.name() + " stays closed, because the deletion of its entries has"
+                    + " begun. Run the command again, or restore the former entries from "
+                    + marker.replaced().get() + " (--replace)");
+        }
+        if (!marker.has(Marker.BEFORE)) {
+            throw new TransferRefusedException(
+                    "the former state of " + target.name() + " is unknown; restore a backup (--replace)");
+        }
+        Claim claim = new Claim(target, marker, marker.generation());
+        claim.revision = target.change(claim.takeover());
+        if (marker.has(Marker.WRITTEN)) {
+            try {
+                claim.clear(BackupOptions.defaults());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        String source = marker.generation().source();
+        claim.end(
+                marker.formerValue(),
+                target.action(source.startsWith(Move.ID_PREFIX) ? "move cancel" : "restore cancel", source));
+    }
+
+    private void end(Bytes value, AuditedAction action) throws InterruptedException {
+        Commit.Builder commit = changeTo(value);
+        // Each interrupted restore has left one step. A later one removes those that do not fit.
+        target.marker()
+                .children()
+                .sorted(Comparator.comparing(CommitChain::isStep))
+                .limit(target.session.capabilities().maxCommitSize() - 2L)
+                .forEach(commit::delete);
+        target.change(commit.build(), action);
+    }
+
+    private Commit.Builder changeTo(Bytes value) {
+        return Commit.builder().op(new Op.Update(Generation.KEY, value, revision));
+    }
+}

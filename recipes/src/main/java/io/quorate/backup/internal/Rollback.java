@@ -1,0 +1,43 @@
+package io.quorate.backup.internal;
+
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.RestoreResult;
+import io.quorate.backup.UnfinishedTransfer;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Opens the places that a restore or a move has closed, as far as that is safe after an interrupt or a failure. */
+final class Rollback {
+
+    /** A blocking part of an operation. */
+    @FunctionalInterface
+    interface Work<T> {
+        T run() throws IOException, InterruptedException;
+    }
+
+    private Rollback() {}
+
+    /** Runs the writes of an operation. If they fail, it runs their undo and reports the state. */
+    static RestoreResult around(Work<RestoreResult> writes, Work<UnfinishedTransfer> undo, BackupOptions options)
+            throws IOException, InterruptedException {
+        try {
+            return writes.run();
+        } catch (IOException | InterruptedException | RuntimeException failure) {
+            // An interrupt during file access stays set, and would end the undo at once.
+            boolean isInterrupted = Thread.interrupted();
+            UnfinishedTransfer state = new UnfinishedTransfer(
+                    "the state is unknown, and clients may still be refused", true, Optional.empty());
+            try {
+                state = undo.run();
+            } catch (IOException | InterruptedException | RuntimeException e) {
+                isInterrupted |= e instanceof InterruptedException;
+                failure.addSuppressed(e);
+            }
+            options.onUnfinished().accept(state);
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+            throw failure;
+        }
+    }
+}
