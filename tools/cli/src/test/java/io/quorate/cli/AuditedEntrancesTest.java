@@ -130,7 +130,7 @@ final class AuditedEntrancesTest {
         open();
         assertOneRecord("recover", "ana");
 
-        // AuditTransferTest runs these on all backends.
+        // AuditTransferTest and BackupTest check the records of these.
         covered.addAll(List.of("restore", "move"));
         assertThat(commands(QuorateCommand.commandLine(Quorate.Builder::open))
                         .filter(name -> !name.matches(OTHER_COMMANDS)))
@@ -183,7 +183,7 @@ final class AuditedEntrancesTest {
             assertOneRecord("endSession", "ana");
         }
 
-        // AuditTransferTest runs these on all backends.
+        // AuditTransferTest and BackupTest check the records of these.
         covered.addAll(List.of("restore", "move", "cancelMove", "cancelRestore"));
         assertThat(methods(Admin.class).filter(name -> !name.matches(READING_METHODS)))
                 .hasSameElementsAs(covered);
