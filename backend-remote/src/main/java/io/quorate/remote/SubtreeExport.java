@@ -102,10 +102,20 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
             return;
         }
         isWatching = true;
-        if (context.renewal().defersNodes()) {
-            // A backup needs the access list of slot 0, and afterwards the revision of a write to it.
-            context.restoreLayout(this);
+        if (!context.renewal().defersNodes()) {
+            begin();
+            return;
         }
+        context.requests().accessList(this, root, (code, acl) -> {
+            // A backup needs the access list and the revision of slot 0. A mistyped path must not get nodes.
+            if (code != Code.NONODE) {
+                context.restoreLayout(this);
+            }
+            begin();
+        });
+    }
+
+    private void begin() {
         context.watches().register(this);
         context.watches().install(this);
         // The servers replace "the creator" in the adapter's list by its identities.

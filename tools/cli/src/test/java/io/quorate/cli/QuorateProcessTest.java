@@ -246,7 +246,7 @@ final class QuorateProcessTest {
                     HttpRequest.newBuilder(page.resolve("api/act"))
                             .header("X-Quorate-Token", token)
                             .POST(HttpRequest.BodyPublishers.ofString(
-                                    "{'action':'clear','name':'payments','reason':'paid twice','confirmed':'payments'}"
+                                    "{'action':'disable','name':'payments','reason':'paid twice','confirmed':'payments'}"
                                             .replace('\'', '"')))
                             .build(),
                     HttpResponse.BodyHandlers.ofString());
@@ -256,7 +256,7 @@ final class QuorateProcessTest {
             assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
             assertThat(log)
                     .content()
-                    .contains("WARN", "ended the override of payments, because: paid twice")
+                    .contains("WARN", "overrode payments for 60 minutes: DISABLED, because: paid twice")
                     .doesNotContain("org.apache");
             Files.delete(log);
         }
