@@ -331,6 +331,7 @@ public final class QuorateCommand implements Runnable {
     }
 
     /** Names the place. Cron mails all output, so a holding command without a terminal names it only if it fails. */
+    @SuppressWarnings("SystemConsoleNull") // The method main selects the console that is null without a terminal.
     void announce(String place) {
         notices.setPlace(place);
         if (access != Access.HOLDING || System.console() != null) {
