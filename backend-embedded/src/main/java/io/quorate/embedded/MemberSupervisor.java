@@ -329,15 +329,15 @@ final class MemberSupervisor extends Host.Supervisor {
         } else if (member.members().members().size() != config.members().size()) {
             return what + ". Its directory was created with another number of members, and has no data: stop this"
                     + " member, delete its directory, and start it again";
-        } else if (config.pattern().isPresent()
+        } else if (config.joinsByItself()
                 || network.get().alert().isPresent()
                 || !network.get().memberAlerts().isEmpty()) {
             // A new cluster would not help, and might lose the data of the others.
             return what;
         }
-        return what + ". If this is a new cluster, stop all its members, delete their directories, set bootstrap=true"
-                + " for all of them, and start them again. If it is not, start the members that have its data, or"
-                + " look why they are not reached";
+        return what + ". Start the members that have the data, or look why they are not reached. If too few of them"
+                + " are left, run quorate recover on one. If the cluster is new or no member has data any more, restart"
+                + " all members with bootstrap=true, and then restore your backup";
     }
 
     // ---- status

@@ -244,8 +244,42 @@ class EnsembleMemberTest {
                 await().atMost(MemberTrio.LIMIT)
                         .untilAsserted(() -> assertThat(member.status().alert())
                                 .hasValueSatisfying(alert -> assertThat(alert)
-                                        .contains("bootstrap=true", "delete their directories", "does not vote")));
+                                        .contains("bootstrap=true", "quorate recover", "does not vote")
+                                        .doesNotContain("keep the other members running")));
             }
+
+            // The advice works although the members have created their files.
+            List.of(1, 2, 3).forEach(trio::stop);
+            trio.begin();
+            assertThat(trio.member(1).awaitServing(MemberTrio.LIMIT)).isTrue();
+        }
+    }
+
+    @Test
+    void membersThatWaitedBeginNoClusterBesideASurvivor() throws Exception {
+        try (MemberTrio trio = new MemberTrio(directory, 3).begin()) {
+            List.of(1, 2).forEach(trio::stop);
+            for (int id = 1; id <= 2; id++) {
+                Files.move(trio.directory(id), directory.resolve("lost-" + id));
+                trio.start(id);
+                trio.stop(id);
+                trio.start(trio.config(id).toBuilder().bootstrap(true).build());
+            }
+
+            await().atMost(MemberTrio.LIMIT)
+                    .untilAsserted(() -> assertThat(List.of(trio.member(1), trio.member(2)))
+                            .allMatch(member -> member.status().alerts().containsKey(AlertKind.NO_VOTE)));
+        }
+    }
+
+    @Test
+    void directoryCountsAsUsedOnceALeaderHasFilledIt() throws Exception {
+        try (MemberTrio trio = new MemberTrio(directory, 3).begin()) {
+            trio.stop(3);
+            Files.move(trio.directory(3), directory.resolve("lost"));
+
+            assertThat(trio.start(3).awaitServing(MemberTrio.LIMIT)).isTrue();
+            assertThat(trio.directory(3).resolve("started-3")).exists();
         }
     }
 

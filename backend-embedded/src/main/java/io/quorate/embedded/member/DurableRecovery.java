@@ -37,6 +37,7 @@ class DurableRecovery {
     final int member;
     private final LongSupplier wallMillis;
     private final int newestFormat;
+    private boolean hasOnlyWaited;
 
     DurableRecovery(EnsembleDirectory ensemble, int member, LongSupplier wallMillis, int newestFormat) {
         this.ensemble = ensemble;
@@ -53,7 +54,7 @@ class DurableRecovery {
         MemberStorage storage = MemberStorage.open(ensemble.disks.member(member), config);
         try {
             noteMemberList(storage);
-            ensemble.noteStarted(member);
+            noteStart(storage, config.bootstrap());
             LogPoint point = storage.newestSnapshot().map(SnapshotInfo::point).orElse(LogPoint.GENESIS);
             // Which disks count is a part of the state, which is read later.
             Outline outline = new Outline(
@@ -62,6 +63,31 @@ class DurableRecovery {
         } catch (IOException | RuntimeException e) {
             storage.close();
             throw e;
+        }
+    }
+
+    /**
+     * A directory in which a member has only waited for data stays as good as empty, so it can still begin a cluster.
+     */
+    private void noteStart(MemberStorage storage, boolean beginsCluster) throws IOException {
+        hasOnlyWaited = !storage.mayVote()
+                && storage.meta().acceptedEpoch() == 0
+                && ensemble.isUnused(member)
+                && damage(storage).isEmpty();
+        if (hasOnlyWaited && beginsCluster) {
+            storage.markResynchronized();
+            hasOnlyWaited = false;
+        }
+        if (!hasOnlyWaited) {
+            ensemble.noteStarted(member);
+        }
+    }
+
+    /** Durably notes that the directory is in use. Called before the member makes a promise to a leader. */
+    void beforePromise() throws IOException {
+        if (hasOnlyWaited) {
+            ensemble.noteStarted(member);
+            hasOnlyWaited = false;
         }
     }
 

@@ -175,6 +175,7 @@ final class DurableStore implements MemberStore {
     public void persistPromise(long generation, EpochPromise promise) {
         offer(() -> {
             MemberStorage open = storage();
+            recovery.beforePromise();
             if (!open.meta().bootstrapped()) {
                 // The first promise is the first time that others may count on what this member keeps.
                 open.markBootstrapped();

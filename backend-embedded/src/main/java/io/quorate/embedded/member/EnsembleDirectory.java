@@ -341,7 +341,7 @@ public final class EnsembleDirectory implements Closeable {
         return isUnused(id) && emptyIsNew.getAsBoolean();
     }
 
-    /** Returns whether a member has never been started here; the directory must be open. */
+    /** Returns whether a member has at most waited for data here; the directory must be open. */
     public boolean isUnused(int id) throws IOException {
         return !has(STARTED + id);
     }

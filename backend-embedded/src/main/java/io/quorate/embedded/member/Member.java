@@ -121,8 +121,8 @@ public final class Member {
         return voter || exclusion.isPresent() || lifecycle == Lifecycle.RECOVERING
                 ? Optional.empty()
                 : Optional.of("member " + id()
-                        + " has lost its data, or is new, and does not vote until a leader has sent it everything: keep"
-                        + " the other members running");
+                        + " has lost its data, or is new, and does not vote until a leader has sent it everything"
+                        + (leader() == 0 ? "" : ": keep the other members running"));
     }
 
     /** Returns the metrics of the member's disk, if it has one. */
