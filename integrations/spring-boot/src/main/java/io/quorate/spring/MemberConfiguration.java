@@ -33,6 +33,26 @@ class MemberConfiguration {
     EnsembleMember quorateMember(QuorateProperties properties, Environment environment) throws InterruptedException {
         BackendChoice.refuseVariableInTest("quorate.member.addresses", environment);
         BackendChoice.refuseVariableInTest("quorate.member.config", environment);
+        // Spring's own hook waits for the start to end. Without a quorum, SIGTERM would have no effect for minutes.
+        Thread hook = new Thread(Thread.currentThread()::interrupt, "quorate-end-start");
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            return start(properties, environment);
+        } finally {
+            remove(hook);
+        }
+    }
+
+    private static void remove(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            // The JVM is shutting down, and has started the hook.
+        }
+    }
+
+    private static EnsembleMember start(QuorateProperties properties, Environment environment)
+            throws InterruptedException {
         EnsembleMember member;
         try {
             member = EnsembleMember.of(MemberOptions.from(MemberSettings.of(environment)))
@@ -57,7 +77,8 @@ class MemberConfiguration {
                         "No quorum of members was reached within " + timeout + ": " + member.status(),
                         member.status().alerts().containsKey(AlertKind.EXCLUDED)
                                 ? "Do what the description says. The leader refuses this member."
-                                : "Start the other members, or set quorate.member.start-timeout to a longer time.",
+                                : "Start the other members, or set quorate.member.start-timeout to a longer time."
+                                        + " If they run already, do what the description says.",
                         null);
             }
         } catch (BackendUnavailableException e) {

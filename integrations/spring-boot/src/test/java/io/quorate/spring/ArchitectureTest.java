@@ -7,6 +7,11 @@ import java.util.Set;
 final class ArchitectureTest extends ArchitectureContract implements PublicTextContract {
 
     @Override
+    protected Set<String> threadOwners() {
+        return Set.of("io.quorate.spring.MemberConfiguration");
+    }
+
+    @Override
     protected Set<String> allowedPackages() {
         return Set.of(
                 "io.micrometer.core.instrument..",
