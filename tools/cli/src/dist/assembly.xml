@@ -29,6 +29,16 @@
       <lineEnding>lf</lineEnding>
     </file>
     <file>
+      <source>src/dist/quorate.service</source>
+      <destName>systemd/quorate.service</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>src/dist/Dockerfile</source>
+      <destName>Dockerfile</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>src/dist/README.txt</source>
       <destName>README.txt</destName>
       <fileMode>0644</fileMode>
@@ -44,4 +54,12 @@
       <fileMode>0644</fileMode>
     </file>
   </files>
+  <fileSets>
+    <fileSet>
+      <directory>../chart</directory>
+      <outputDirectory>chart</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+  </fileSets>
 </assembly>

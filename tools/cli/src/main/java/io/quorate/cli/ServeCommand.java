@@ -59,6 +59,12 @@ final class ServeCommand implements Callable<Integer> {
             description = "The port of the inspector. The default is ${DEFAULT-VALUE}.")
     private int inspectorPort;
 
+    @Option(
+            names = "--monitor",
+            paramLabel = "HOST:PORT",
+            description = "Lets a member answer /ready, /live and /metrics over HTTP, without credentials.")
+    private @Nullable String monitorAddress;
+
     @Option(names = "--actions", description = "Lets the inspector change something, such as evict a holder.")
     private boolean actions;
 
@@ -72,6 +78,9 @@ final class ServeCommand implements Callable<Integer> {
         if ((directory == null) != config.isGiven(parent.environment())) {
             throw new IllegalArgumentException(
                     "give either a directory, or the settings of a member with --config or in QUORATE_MEMBER_*");
+        }
+        if (directory != null && monitorAddress != null) {
+            throw new IllegalArgumentException("--monitor needs the settings of a member instead of a directory");
         }
         try (Signals signals = new Signals()) {
             return directory == null ? serveAsMember() : serveAlone(directory, signals);
@@ -101,10 +110,15 @@ final class ServeCommand implements Callable<Integer> {
         if (options.zooKeeperPort().isEmpty() && options.zooKeeperTlsAddress().isEmpty()) {
             options = options.toBuilder().zooKeeperPort(port).build();
         }
-        try (EnsembleMember member = EnsembleMember.of(options).start();
-                Quorate quorate = Quorate.builder().openLazily(member.backend());
+        try (EnsembleMember member = EnsembleMember.of(options);
+                MonitorPort monitor = monitorAddress == null ? null : MonitorPort.open(monitorAddress, member);
+                Quorate quorate = Quorate.builder().openLazily(member.start().backend());
                 Inspector inspector = inspect(quorate)) {
             announce(member.zooKeeperAddress().orElseThrow(), inspector);
+            if (monitor != null) {
+                parent.messages().println("monitor: " + monitor.uri());
+                parent.messages().flush();
+            }
             while (member.status().condition() != MemberStatus.Condition.FAILED) {
                 TimeUnit.SECONDS.sleep(1);
             }
