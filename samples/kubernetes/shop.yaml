@@ -39,6 +39,8 @@ spec:
       containers:
         - name: shop
           image: registry.example/shop:1
+          envFrom:
+            - configMapRef: {name: shop-bootstrap}
           env:
             # The three settings of the member.
             - {name: QUORATE_MEMBER_ADDRESSES, value: "shop-{ordinal}.shop-members:7400"}
@@ -124,7 +126,7 @@ kind: PodDisruptionBudget
 metadata:
   name: shop
 spec:
-  maxUnavailable: 1
+  maxUnavailable: 1 # the supervisor below allows all evictions while no pod is ready
   selector:
     matchLabels: {app: shop}
 ---
@@ -167,3 +169,119 @@ metadata:
   name: shop-self-signed
 spec:
   selfSigned: {}
+---
+# All further parts belong to the supervisor.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: shop-supervisor
+---
+# The supervisor writes QUORATE_MEMBER_BOOTSTRAP=false into this map once the cluster has begun.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: shop-bootstrap
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: shop-supervisor
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [shop], verbs: [get]}
+  - {apiGroups: [policy], resources: [poddisruptionbudgets], resourceNames: [shop], verbs: [get, patch]}
+  - {apiGroups: [""], resources: [configmaps], resourceNames: [shop-bootstrap], verbs: [get, patch]}
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames: [shop-0, shop-1, shop-2, shop-3, shop-4, shop-5, shop-6]
+    verbs: [get, delete]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: shop-supervisor
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-supervisor}
+subjects:
+  - {kind: ServiceAccount, name: shop-supervisor}
+---
+# Lets corrections and drains proceed while no pod is ready. The members do not need it to serve.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: shop-supervisor
+spec:
+  selector:
+    matchLabels: {app: shop-supervisor}
+  template:
+    metadata:
+      labels: {app: shop-supervisor}
+    spec:
+      enableServiceLinks: false
+      serviceAccountName: shop-supervisor
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: supervisor
+          image: docker.io/alpine/kubectl:1.34.1 # any image with sh, timeout and kubectl
+          env:
+            - {name: NAME, value: shop}
+            - {name: HOME, value: /tmp}
+          command:
+            - sh
+            - -c
+            - |
+              # Supervises the StatefulSet $NAME. Its disruption budget has the same name.
+              trap exit TERM
+              kube() { timeout 60 kubectl "$@"; }
+
+              # Sets whether a drain may evict pods that are not ready, and notes the last update that began with a ready pod.
+              budget() {
+                kube patch pdb "$NAME" --type merge --patch "
+                  spec: {unhealthyPodEvictionPolicy: $1}
+                  metadata: {annotations: {quorate.io/rolling: $2}}"
+              }
+
+              # The cluster exists, so pods that lose their volumes must not begin another one.
+              with_ready_pods() {
+                budget IfHealthyBudget "$1" &&
+                  kube patch configmap "$NAME-bootstrap" --patch '{"data": {"QUORATE_MEMBER_BOOTSTRAP": "false"}}'
+              }
+
+              # Kubernetes would update one pod and wait until it is ready, which it cannot become alone.
+              without_ready_pods() {
+                rolling=$(kube get pdb "$NAME" -o 'jsonpath={.metadata.annotations.quorate\.io/rolling}') || return
+                if [ "$1" = "$rolling" ]; then
+                  # This update is older than the outage, and may be its cause.
+                  budget AlwaysAllow "$rolling"
+                  return
+                fi
+                budget AlwaysAllow none || return
+                # Only the first seven pods can vote.
+                outdated=$(kube get pod $(printf "$NAME-%s " 0 1 2 3 4 5 6) --ignore-not-found \
+                  -o "jsonpath={.items[?(@.metadata.labels.controller-revision-hash!='$1')].metadata.name}") || return
+                [ -z "$outdated" ] || kube delete pod $outdated --ignore-not-found --wait=false
+              }
+
+              handled=
+              while sleep 5; do
+                state=$(kube get statefulset "$NAME" -o 'jsonpath={.status.updateRevision}/{.status.readyReplicas}') || continue
+                case $state in
+                  "$handled" | /*) continue ;;
+                  */ | */0) without_ready_pods "${state%/*}" ;;
+                  *) with_ready_pods "${state%/*}" ;;
+                esac && handled=$state && echo "handled revision/ready pods: $state"
+              done
+          resources:
+            requests: {cpu: 20m, memory: 64Mi}
+            limits: {memory: 256Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - name: tmp
+          emptyDir: {}

@@ -3,12 +3,12 @@ package io.quorate.samples.shop;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -32,7 +32,7 @@ final class Customers {
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(10);
-    private final HttpServer bank = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final HttpServer bank = HttpServer.create(new InetSocketAddress(KubernetesApi.GATEWAY, 0), 0);
     private final Map<URI, AtomicInteger> paid = new ConcurrentHashMap<>();
     private final Set<URI> killed = ConcurrentHashMap.newKeySet();
     private final AtomicInteger paying = new AtomicInteger();
@@ -44,7 +44,7 @@ final class Customers {
     }
 
     String bank() {
-        return "http://127.0.0.1:" + bank.getAddress().getPort() + "/";
+        return "http://" + KubernetesApi.GATEWAY + ":" + bank.getAddress().getPort() + "/";
     }
 
     private void collect(HttpExchange exchange) {
@@ -64,7 +64,13 @@ final class Customers {
                 TimeUnit.MILLISECONDS);
     }
 
-    void use(URI shop) {
+    /** Sends requests to these pods from now on, and waits for the last request to each other one. */
+    void useOnly(List<URI> shops) {
+        paid.keySet().stream().filter(shop -> !shops.contains(shop)).forEach(this::leave);
+        shops.stream().filter(shop -> !paid.containsKey(shop)).forEach(this::use);
+    }
+
+    private void use(URI shop) {
         AtomicInteger count = new AtomicInteger();
         paid.put(shop, count);
         threads.scheduleWithFixedDelay(() -> pay(shop, count), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
@@ -75,7 +81,7 @@ final class Customers {
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
         synchronized (count) {
-            if (!paid.containsKey(shop)) {
+            if (!count.equals(paid.get(shop))) {
                 return;
             }
             requests.incrementAndGet();
@@ -97,8 +103,7 @@ final class Customers {
         }
     }
 
-    /** Sends no more requests to a pod, and waits for the last one. */
-    void leave(URI shop) {
+    private void leave(URI shop) {
         AtomicInteger count = paid.remove(shop);
         if (count != null) {
             synchronized (count) {
@@ -107,18 +112,17 @@ final class Customers {
         }
     }
 
-    /** Sends no more requests to a pod, and lets the last one fail. */
+    /** Allows connections to a pod to fail. */
     void expectKill(URI shop) {
         killed.add(shop);
-        paid.remove(shop);
     }
 
     void resetPayments() {
         paid.values().forEach(count -> count.set(0));
     }
 
-    boolean havePaidEverywhere() {
-        return paid.values().stream().allMatch(count -> count.get() > 0);
+    long shopsWithPayments() {
+        return paid.values().stream().filter(count -> count.get() > 0).count();
     }
 
     void close() {

@@ -1,38 +1,21 @@
 package io.quorate.samples.shop;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.fabric8.kubernetes.api.model.IntOrString;
-import io.fabric8.kubernetes.api.model.Probe;
-import io.quorate.Quorate;
 import io.quorate.job.JobRun;
-import io.quorate.samples.shop.Kubelet.Pod;
-import io.quorate.spi.BackendView;
 import io.quorate.spring.ClusterScheduled;
-import io.quorate.support.FreePorts;
 import io.quorate.support.Full;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.awaitility.core.ThrowingRunnable;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -40,13 +23,11 @@ import org.springframework.stereotype.Component;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Plays the published manifest with processes, under load. A failed test keeps the logs of its pods. */
+/** Runs the published manifest on a real control plane. A failed test keeps its directory, with all logs. */
 @Full
-@Timeout(1200)
-@EnabledOnOs(OS.LINUX)
+@Isolated
 final class KubernetesTest {
 
-    private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String DUE = "ran the due time ";
 
     /** A job that runs much more often than that of the shop. */
@@ -59,219 +40,196 @@ final class KubernetesTest {
         }
     }
 
-    private final Manifest manifest = Manifest.parse(Files.readString(Manifest.FILE));
-    private final HttpClient client =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Customers customers = new Customers();
-    private final Map<Integer, Pod> pods = new TreeMap<>();
-    private final List<Integer> loopbackPorts = FreePorts.find(6);
-    private final Kubelet kubelet;
+    private final Shell shell;
+    private final Cluster cluster;
+    private volatile boolean underLoad;
 
-    KubernetesTest(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
-        this.kubelet = new Kubelet(manifest, directory);
+    KubernetesTest(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
+        this.shell = Shell.in(directory);
+        this.cluster = new Cluster(shell);
+        Image shop = new Image(shell).withApplication(ShopApplication.class);
+        shop.environment.putAll(
+                Map.of("QUORATE_MEMBER_OBSERVER_TIMEOUT", "10s", "SHOP_BANK", customers.bank(), "SHOP_TICKS", "true"));
+        cluster.images.putAll(Map.of("registry.example/shop:1", shop, "registry.example/shop:2", shop));
+        cluster.repeat(this::route);
     }
 
     @AfterEach
     void stopAll() {
-        customers.close();
-        kubelet.killAll();
+        try {
+            cluster.close();
+        } finally {
+            customers.close();
+        }
     }
 
     @Test
     void shopServesThroughoutTheLifeOfItsStatefulSet() throws Exception {
-        start(2, 0, 1);
-        awaitHealthy();
-        assertThat(get(pod(1), "/actuator/prometheus").body()).contains(metersOfTheRules());
+        shell.run("kubectl apply -f shop.yaml");
+        awaitHealthy(3);
+        assertThat(actuator(1, "prometheus").body()).contains(metersOfTheRules());
 
-        start(5, 3, 4);
-        awaitHealthy();
-        List.of(5, 4, 3).forEach(this::stop);
-        awaitHealthy();
+        shell.run(Cluster.guide("Scale"));
+        awaitHealthy(6);
+        shell.run("kubectl scale statefulset shop --replicas=3");
+        awaitHealthy(3);
 
-        kubelet.renewCertificate();
-        for (Pod pod : pods.values()) {
-            assertThat(kubelet.shell("openssl s_client -connect $1:7400 </dev/null; true", pod.address()))
-                    .contains(kubelet.certificate());
-        }
+        renewCertificate();
 
-        // A rolling update waits for nothing but readiness, even if a pod has lost its volume.
-        for (int ordinal = 2; ordinal >= 0; ordinal--) {
-            stop(ordinal);
-            awaitOneVoterMissing(ordinal);
-            if (ordinal == 1) {
-                kubelet.loseVolume(ordinal);
-            }
-            start(ordinal);
-        }
-        awaitHealthy();
+        // The volume disappears when the rolling update stops its pod.
+        shell.run("kubectl delete pvc data-shop-1 --wait=false");
+        shell.run("kubectl set image statefulset shop shop=registry.example/shop:2");
+        awaitHealthy(3);
+        assertThat(cluster.log("shop-1")).contains("finds its directory empty");
 
-        Pod leader =
-                pod(Integer.parseInt(describe(0).leader().orElseThrow().name().replace("member-", "")) - 1);
-        customers.expectKill(shopOf(leader));
-        leader.process().destroyForcibly().waitFor();
-        start(leader.ordinal());
-        awaitHealthy();
+        killLeader();
+        awaitHealthy(3);
 
-        stop(2);
-        customers.leave(shopOf(pod(0)));
-        stop(1);
-        awaitNoQuorum(pod(0));
+        shell.run("kubectl scale statefulset shop --replicas=2");
+        awaitThirdVoterMissing();
+        stopLoad();
+        shell.run("kubectl scale statefulset shop --replicas=1");
+        awaitNoQuorum();
+
+        List<String> dueTimes = cluster.log("shop-?")
+                .lines()
+                .filter(line -> line.startsWith(DUE))
+                .toList();
         assertThat(customers.violations).isEmpty();
-        assertThat(dueTimes()).hasSizeGreaterThan(10).doesNotHaveDuplicates();
-        System.out.println(customers.requests + " requests, " + dueTimes().size() + " due times");
+        assertThat(dueTimes).hasSizeGreaterThan(10).doesNotHaveDuplicates();
+        System.out.println(customers.requests + " requests, " + dueTimes.size() + " due times");
     }
 
     @Test
-    void wrongSettingEndsTheStartWithOneMessage() throws Exception {
-        Pod pod = kubelet.start(0, Map.of("QUORATE_MEMBER_VOTERS", "three"));
+    void correctionsAndDrainsProceedWithoutAQuorum() throws Exception {
+        shell.run("sed s/shop:1/shop:missing/ shop.yaml | kubectl apply -f -");
+        cluster.eventually(() -> assertThat(cluster.endpoints("shop-members")).hasSize(3));
 
-        assertThat(pod.process().waitFor()).isOne();
-        assertThat(pod.output())
-                .contains("QUORATE_MEMBER_VOTERS must be a number from 1 to 7")
-                .doesNotContain("\tat ");
+        // The first correction has another mistake.
+        shell.run("kubectl set env statefulset shop QUORATE_MEMBER_VOTERS=three; kubectl apply -f shop.yaml");
+        cluster.eventually(
+                () -> assertThat(cluster.log("shop-0")).contains("QUORATE_MEMBER_VOTERS must be a number from 1 to 7"));
+        assertThat(cluster.log("shop-0")).doesNotContain("\tat ");
+        shell.run(
+                "kubectl drain $1 --delete-emptydir-data --timeout=3m",
+                cluster.pod("shop-0").at("/spec/nodeName").asString());
+
+        shell.run("kubectl set env statefulset shop QUORATE_MEMBER_VOTERS-");
+        awaitHealthy(3);
     }
 
-    // ---- the controller of the StatefulSet
+    @Test
+    void lostClusterBeginsAgainOnlyWhenItIsAllowed() throws Exception {
+        shell.run("kubectl apply -f shop.yaml");
+        awaitHealthy(3);
+        cluster.awaitOutput("kubectl get configmap shop-bootstrap -o jsonpath={.data}", "false");
+        stopLoad();
+        quorate(0, "backup shop.backup");
 
-    private Pod pod(int ordinal) {
-        return requireNonNull(pods.get(ordinal));
+        shell.run("kubectl apply -f shop.yaml; kubectl delete pvc,pod -l app=shop");
+        cluster.eventually(() -> assertThat(List.of("shop-0", "shop-1", "shop-2"))
+                .allMatch(pod -> cluster.log(pod).contains("restart all members with bootstrap=true")));
+        assertThat(cluster.endpoints("shop")).isEmpty();
+
+        shell.run(Cluster.guide("After a total loss"));
+        quorate(0, "restore shop.backup --replace --yes --allow live-target");
+
+        // The bank still knows the last token of the lost cluster.
+        awaitHealthy(3);
     }
 
-    private URI shopOf(Pod pod) {
-        return URI.create("http://" + pod.address() + ":" + manifest.port(new IntOrString("http")));
+    private synchronized void route() throws IOException, InterruptedException {
+        customers.useOnly(
+                underLoad
+                        ? cluster.endpoints("shop").stream()
+                                .map(KubernetesTest::shopAt)
+                                .toList()
+                        : List.of());
     }
 
-    /** Starts pods, lets their names resolve late and in this order, and sends them requests when they are ready. */
-    private void start(int... ordinals) throws Exception {
-        for (int ordinal : ordinals) {
-            // These pods share one loopback interface, and the test does not wait five minutes for observers.
-            pods.put(
-                    ordinal,
-                    kubelet.start(
-                            ordinal,
-                            Map.of(
-                                    "QUORATE_MEMBER_ZOOKEEPER_PORT",
-                                    loopbackPorts.get(ordinal).toString(),
-                                    "QUORATE_MEMBER_OBSERVER_TIMEOUT",
-                                    "2s",
-                                    "SHOP_BANK",
-                                    customers.bank(),
-                                    "SHOP_TICKS",
-                                    "true")));
+    private void stopLoad() throws IOException, InterruptedException {
+        underLoad = false;
+        route();
+    }
+
+    private static URI shopAt(String address) {
+        return URI.create("http://" + address + ":8080");
+    }
+
+    private void renewCertificate() throws Exception {
+        String spec = shell.run("kubectl get certificate shop-members -o jsonpath={.spec}");
+        new Volumes(shell, cluster.api).issue(JsonMapper.shared().readTree(spec));
+        String renewed = shell.run("cat secrets/shop-members/tls.crt");
+        for (String address : cluster.endpoints("shop-members")) {
+            cluster.awaitOutput("openssl s_client -connect " + address + ":7400 || true", renewed);
         }
-        for (int ordinal : ordinals) {
-            eventually(() -> assertThat(pod(ordinal).output()).contains("waits until the name"));
-            kubelet.publish(pod(ordinal));
-        }
-        for (int ordinal : ordinals) {
-            eventually(() -> assertThat(probe(pod(ordinal), manifest.container().getStartupProbe()))
-                    .isEqualTo(200));
-            eventually(() -> assertThat(probe(pod(ordinal), manifest.container().getReadinessProbe()))
-                    .isEqualTo(200));
-            customers.use(shopOf(pod(ordinal)));
-        }
     }
 
-    private void stop(int ordinal) {
-        Pod pod = requireNonNull(pods.remove(ordinal));
-        customers.leave(shopOf(pod));
-        pod.process().destroy();
-        assertThat(pod.process().onExit())
-                .succeedsWithin(Duration.ofSeconds(manifest.pod().getTerminationGracePeriodSeconds()));
+    private void killLeader() throws Exception {
+        Matcher leader = Pattern.compile("(shop-\\d)\\S+ +leader").matcher(quorate(0, "members"));
+        assertThat(leader.find()).isTrue();
+        customers.expectKill(
+                shopAt(cluster.pod(leader.group(1)).at("/status/podIP").asString()));
+        shell.run("kill -KILL $(ip netns pids $1)", leader.group(1));
     }
 
-    private int probe(Pod pod, Probe probe) throws Exception {
-        return get(pod, probe.getHttpGet().getPort(), probe.getHttpGet().getPath())
-                .statusCode();
-    }
-
-    // ---- the checks
-
-    private void awaitHealthy() {
+    /** Waits until all pods see each other, and each of them has taken a payment. */
+    private void awaitHealthy(int pods) {
+        cluster.awaitRollout("shop", pods);
+        IntStream.range(0, pods)
+                .forEach(ordinal -> cluster.eventually(() -> assertThat(
+                                health(ordinal, "UP", 1).at("/members").values())
+                        .hasSize(pods)
+                        .allMatch(member -> member.has("address") && member.has("behind") && !member.has("alert"))));
+        underLoad = true;
         customers.resetPayments();
-        for (Pod pod : pods.values()) {
-            eventually(() -> {
-                JsonNode health = health(pod, "UP", 1);
-                assertThat(health.at("/members").values())
-                        .as("%s", health)
-                        .hasSize(pods.size())
-                        .allMatch(member -> member.has("address") && member.has("behind") && !member.has("alert"));
-            });
-        }
-        eventually(() -> assertThat(customers.havePaidEverywhere()).isTrue());
+        cluster.eventually(() -> assertThat(customers.shopsWithPayments()).isEqualTo(pods));
         assertThat(customers.violations).isEmpty();
     }
 
-    private void awaitOneVoterMissing(int ordinal) {
-        for (Pod pod : pods.values()) {
-            eventually(() -> {
-                assertThat(health(pod, "UP", 0)
-                                .at("/members/member-" + (ordinal + 1))
-                                .toString())
-                        .contains("unreachable", "alert");
-                assertThat(describe(pod.ordinal()).members().get(ordinal).alert())
-                        .isPresent();
-                assertThat(get(pod, "/actuator/prometheus").body()).containsPattern("kind=\"voter_unreachable\".* 1.0");
-            });
-        }
+    private void awaitThirdVoterMissing() {
+        IntStream.range(0, 2)
+                .forEach(ordinal -> cluster.eventually(() -> {
+                    assertThat(health(ordinal, "UP", 0).at("/members/member-3").toString())
+                            .contains("unreachable", "alert");
+                    assertThat(actuator(ordinal, "prometheus").body())
+                            .containsPattern("kind=\"voter_unreachable\".* 1.0");
+                    assertThat(quorate(ordinal, "members")).contains("does not reach the voter 3");
+                }));
     }
 
-    private void awaitNoQuorum(Pod pod) throws Exception {
-        eventually(() -> {
-            assertThat(health(pod, "DOWN", 0).at("/members").values()).hasSize(3);
-            assertThat(probe(pod, manifest.container().getReadinessProbe())).isEqualTo(503);
-            assertThat(describe(pod.ordinal()).members()).hasSize(3);
+    private void awaitNoQuorum() throws Exception {
+        cluster.eventually(() -> {
+            assertThat(health(0, "DOWN", 0).at("/members").values()).hasSize(3);
+            assertThat(actuator(0, "health/readiness").statusCode()).isEqualTo(503);
+            assertThat(quorate(0, "members || true")).contains("member-1", "member-2", "member-3");
         });
-        assertThat(probe(pod, manifest.container().getLivenessProbe())).isEqualTo(200);
+        assertThat(actuator(0, "health/liveness").statusCode()).isEqualTo(200);
     }
 
-    private JsonNode health(Pod pod, String status, int failuresTolerated) throws Exception {
-        JsonNode health = JsonMapper.shared()
-                .readTree(get(pod, "/actuator/health").body())
-                .at("/components/quorate");
+    private JsonNode health(int ordinal, String status, int failuresTolerated) throws Exception {
+        JsonNode health =
+                JsonMapper.shared().readTree(actuator(ordinal, "health").body()).at("/components/quorate");
         assertThat(health.toString()).contains("\"status\":\"" + status, "\"failuresTolerated\":" + failuresTolerated);
         return health.at("/details");
     }
 
-    /** Asks as the command line does through a forwarded port. */
-    private BackendView describe(int ordinal) {
-        try (Quorate operator = Quorate.builder().openLazily("zookeeper://127.0.0.1:" + loopbackPorts.get(ordinal))) {
-            return operator.admin().describe().join();
-        }
+    private HttpResponse<String> actuator(int ordinal, String path) throws Exception {
+        return cluster.ask("shop-" + ordinal, "management", "/actuator/" + path);
     }
 
-    private static List<String> metersOfTheRules() throws IOException {
-        return Pattern.compile("quorate_member_\\w+")
-                .matcher(Files.readString(Manifest.FILE.resolveSibling("../../tools/monitoring/alerts.yaml")))
-                .results()
-                .map(MatchResult::group)
+    /** Runs the command line on the loopback interface of a pod, as a forwarded port does. */
+    private String quorate(int ordinal, String arguments) {
+        return shell.run(
+                "ip netns exec shop-$1 quorate --uri zookeeper://127.0.0.1:2181?connectionTimeout=60s " + arguments,
+                ordinal);
+    }
+
+    private List<String> metersOfTheRules() {
+        return shell.run("grep -Eo 'quorate_(member_\\w+|session_connected)' alerts.yaml")
+                .lines()
                 .map(name -> "# TYPE " + name + " ")
                 .toList();
-    }
-
-    private List<String> dueTimes() throws IOException {
-        List<String> all = new ArrayList<>();
-        for (Pod pod : kubelet.started) {
-            pod.output().lines().filter(line -> line.startsWith(DUE)).forEach(all::add);
-        }
-        return all;
-    }
-
-    private HttpResponse<String> get(Pod pod, String path) throws Exception {
-        return get(pod, new IntOrString("management"), path);
-    }
-
-    private HttpResponse<String> get(Pod pod, IntOrString port, String path) throws Exception {
-        URI uri = URI.create("http://" + pod.address() + ":" + manifest.port(port) + path);
-        return client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
-    }
-
-    private void eventually(ThrowingRunnable check) {
-        await().atMost(LIMIT)
-                .pollInterval(Duration.ofMillis(250))
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .failFast(() ->
-                        assertThat(pods.values()).allMatch(pod -> pod.process().isAlive()))
-                .untilAsserted(check);
     }
 }

@@ -3,15 +3,19 @@ package io.quorate.samples.shop;
 import io.fabric8.certmanager.api.model.v1.Certificate;
 import io.fabric8.certmanager.api.model.v1.CertificateSpec;
 import io.fabric8.certmanager.api.model.v1.Issuer;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.SecretVolumeSource;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.api.model.rbac.Role;
+import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +34,17 @@ record Manifest(List<HasMetadata> resources) {
     static final Path FILE = Path.of("../kubernetes/shop.yaml");
 
     private static final List<Class<? extends HasMetadata>> KINDS = List.of(
-            StatefulSet.class, Pod.class, Service.class, PodDisruptionBudget.class, Certificate.class, Issuer.class);
+            StatefulSet.class,
+            Pod.class,
+            Service.class,
+            PodDisruptionBudget.class,
+            Certificate.class,
+            Issuer.class,
+            ConfigMap.class,
+            Deployment.class,
+            ServiceAccount.class,
+            Role.class,
+            RoleBinding.class);
 
     /** The model would collect unknown fields in a map. */
     private static final class WithoutUnknownFields extends JacksonAnnotationIntrospector {
@@ -81,14 +95,6 @@ record Manifest(List<HasMetadata> resources) {
 
     Container container() {
         return pod().getContainers().get(0);
-    }
-
-    int port(IntOrString name) {
-        return container().getPorts().stream()
-                .filter(port -> port.getName().equals(name.getStrVal()))
-                .findFirst()
-                .orElseThrow()
-                .getContainerPort();
     }
 
     SecretVolumeSource secret() {

@@ -9,10 +9,12 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceSpec;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +44,18 @@ final class ManifestTest {
         assertThat(manifest.certificateIn(issuer.getSpec().getCa().getSecretName())
                         .getIsCA())
                 .isTrue();
+    }
+
+    @Test
+    void supervisorRunsTheScriptOfTheChart() throws IOException {
+        PodSpec pod = Manifest.parse(Files.readString(Manifest.FILE))
+                .named(Deployment.class, "shop-supervisor")
+                .getSpec()
+                .getTemplate()
+                .getSpec();
+
+        assertThat(pod.getContainers().get(0).getCommand())
+                .endsWith(Files.readString(Path.of("../../tools/chart/files/supervisor.sh")));
     }
 
     @Test
