@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Doubt;
 import io.quorate.embedded.transport.PeerCertificate;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Role;
@@ -210,7 +212,8 @@ final class PodsTest {
             }
         }
         try (ClusterRecovery recovery = ClusterRecovery.open(pods.directory(survivor))) {
-            recovery.complete();
+            // These clusters have no entries.
+            recovery.complete(BackupOptions.builder().allow(Doubt.EMPTY_SOURCE).build());
         }
     }
 
