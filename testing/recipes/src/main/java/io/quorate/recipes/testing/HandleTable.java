@@ -81,7 +81,7 @@ final class HandleTable {
         Key key = Key.of(NAME);
         return List.of(
                 row(Quorate.class, Setup::client).reads("admin", "context"),
-                row(Admin.class, setup -> setup.client().admin()).reads("asOperator", "context"),
+                row(Admin.class, setup -> setup.client().admin()).reads("asOperator", "context", "placeName"),
                 watcher(
                         "entries",
                         setup -> setup.client().watch(key),
