@@ -58,7 +58,9 @@ final class OperatedShop implements AutoCloseable {
         await(
                 client.admin().watchTaskQueues(),
                 all -> all.values().stream().anyMatch(queue -> !queue.setAside().isEmpty()));
-        ServiceRegistration.builder("checkout", new Endpoint("10.0.0.1", 8443)).start(client);
+        ServiceRegistration.builder("checkout", new Endpoint("10.0.0.1", 8443))
+                .drainTime(Duration.ZERO)
+                .start(client);
         await(client.admin().watchServices(), all -> !all.isEmpty());
     }
 
