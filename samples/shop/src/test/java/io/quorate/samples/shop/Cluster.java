@@ -35,7 +35,7 @@ import tools.jackson.databind.JsonNode;
  */
 final class Cluster implements AutoCloseable {
 
-    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration LIMIT = Duration.ofMinutes(10);
 
     final KubernetesApi api = new KubernetesApi();
     final Map<String, Image> images = new ConcurrentHashMap<>();
