@@ -129,6 +129,14 @@ record ConfigStore(RecipeContext context, Session session, String name, ConfigKe
                 + head.canary().map(canary -> ", canary " + canary.revision()).orElse("");
     }
 
+    private static String describeOrDamaged(ConfigTree tree) {
+        try {
+            return describe(tree.head());
+        } catch (InvalidConfigException e) {
+            return "a damaged configuration";
+        }
+    }
+
     /** Ends the canary, and returns whether there was one. */
     CompletableFuture<Boolean> withdrawCanary(PublisherCall call) {
         return tree().thenCombine(
@@ -160,7 +168,7 @@ record ConfigStore(RecipeContext context, Session session, String name, ConfigKe
         int count = Math.min(ops.size(), session.capabilities().maxCommitSize() - 2);
         AuditedAction action = context.auditLog()
                 .action(count < ops.size() ? "config delete in part" : "config delete", name)
-                .replacing(describe(tree.head()));
+                .replacing(describeOrDamaged(tree));
         List<Guard> guards = tree.headEntry().map(Guard::unchanged).stream().toList();
         return call.commit(session, new Commit(guards, ops.subList(0, count)), action)
                 .thenCompose(done ->

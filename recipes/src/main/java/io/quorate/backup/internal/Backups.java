@@ -27,7 +27,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Takes backups of one client's namespace, restores them, and moves the namespace. Applications call the methods of
@@ -35,6 +36,7 @@ import java.util.function.Supplier;
  */
 public final class Backups {
 
+    private static final Pattern LOCATING_PARAMETER = Pattern.compile("[?&]((schema|members)=[^&]*)");
     private static final int MAX_OWNER_NAME = 64;
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
@@ -178,7 +180,8 @@ public final class Backups {
             questions.raise(
                     Doubt.OTHER_NAMESPACE,
                     "the backup is of the namespace " + summary.namespace() + ", but the target is " + arrival
-                            + ". An application that looks in the former finds no data, and its tokens may fall. The path of a ZooKeeper URI is a part of the namespace");
+                            + ". An application that looks in the former finds no data, and its tokens may fall."
+                            + " The path of a ZooKeeper URI is a part of the namespace");
         }
         data.complete().checkParts("the backup", questions);
         if (data.entries() == 0) {
@@ -284,20 +287,16 @@ public final class Backups {
             throw new TransferRefusedException(
                     "that backend keeps its data only in memory; name a directory, as in embedded:/var/lib/app");
         }
-        // User and parameters may contain a password, and each client of the source can read the location.
-        String location = uri.replaceFirst("//.*@", "//").replaceFirst("\\?.*", "");
-        List<Backend> created = new ArrayList<>();
-        try {
-            return moveTo(
-                    () -> {
-                        created.add(Backends.create(uri));
-                        return created.get(0);
-                    },
-                    location,
-                    options);
-        } finally {
-            created.forEach(Backend::close);
+        try (Backend target = Backends.create(uri)) {
+            return move(target, locationOf(uri), options);
         }
+    }
+
+    /** Keeps the parts of a URI that locate the data. The others may be secret, and each client reads the result. */
+    private static String locationOf(String uri) {
+        Matcher locating = LOCATING_PARAMETER.matcher(uri);
+        return uri.replaceFirst("\\?.*", "").replaceFirst("//.*@", "//")
+                + (locating.find() ? "?" + locating.group(1) : "");
     }
 
     /** See {@link io.quorate.Admin#move(Backend, String, BackupOptions)}. */
@@ -306,11 +305,6 @@ public final class Backups {
         if (location.isBlank()) {
             throw new IllegalArgumentException("the location must not be blank: it tells clients where the data went");
         }
-        return moveTo(() -> to, location, options);
-    }
-
-    private RestoreResult moveTo(Supplier<Backend> to, String location, BackupOptions options)
-            throws IOException, InterruptedException {
         options.notices().accept("target: " + location + ", namespace " + sessionOptions.namespace());
         try (OpenNamespace source = open(backend)) {
             return new Move(source, location, recipes, options).run(to);

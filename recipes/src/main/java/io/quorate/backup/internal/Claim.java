@@ -51,6 +51,13 @@ final class Claim {
         return chain.begin(commit).build();
     }
 
+    /** Returns whether the marker shows a claim that began after this one had read it. */
+    boolean isTakenOverIn(Marker marker) {
+        return marker.children()
+                .filter(CommitChain::isRun)
+                .anyMatch(run -> !run.equals(chain.runKey()) && !found.has(run));
+    }
+
     /** Returns the revision of clients at which the new generation begins. */
     long start() {
         return generation.start();

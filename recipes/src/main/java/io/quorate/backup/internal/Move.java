@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -60,8 +59,12 @@ final class Move {
         return ID_PREFIX + Integer.toHexString(source.name().hashCode()) + "-";
     }
 
+    private static String idPrefixOf(OpenNamespace source, OpenNamespace target) {
+        return idPrefixOf(source) + Integer.toHexString(target.name().hashCode()) + "-";
+    }
+
     /** Runs the move. It checks the source first, because opening the target may create tables or a directory. */
-    RestoreResult run(Supplier<Backend> to) throws IOException, InterruptedException {
+    RestoreResult run(Backend backend) throws IOException, InterruptedException {
         source.outer().ensureActive();
         Marker marker = source.marker();
         if (marker.is(Generation.State.RESTORING)) {
@@ -81,7 +84,7 @@ final class Move {
             if (isNew) {
                 checkSource(trial, clients);
             }
-            Backend backend = to.get();
+
             if (isNew) {
                 checkNamespace(backend, clients);
             }
@@ -152,7 +155,7 @@ final class Move {
             boolean isMoved = before.is(Generation.State.MOVED);
             this.id = isMoved
                     ? before.generation().source()
-                    : idPrefixOf(source) + source.session.id() + "-"
+                    : idPrefixOf(source, target) + source.session.id() + "-"
                             + options.clock().instant().toEpochMilli();
             this.restore = new Restore(target, recipes, options, questions, Path.of(""));
             TargetCheck.Incoming incoming = new TargetCheck.Incoming(
@@ -225,7 +228,7 @@ final class Move {
         private RestoreResult activate(Claim claim, long entries, Optional<Path> saved) throws InterruptedException {
             claim.activate(target.action("move", "from " + source.name()).replacing(Restore.describe(saved)));
             String note = "restart the clients with the URI " + location + " and the namespace "
-                    + source.session.options().namespace();
+                    + source.session.options().namespace() + "; add their credentials and TLS settings";
             return new RestoreResult(entries, claim.start(), List.of(note), saved);
         }
 
@@ -309,8 +312,8 @@ final class Move {
                             + ", which may serve clients; run the move again to complete it, or move the data back");
         }
         if (marker.is(Generation.State.RESTORING)) {
-            throw new TransferRefusedException(
-                    "this is the target of a move or a restore; name the source of the move, or cancel the restore (restore --cancel)");
+            throw new TransferRefusedException("this is the target of a move or a restore; name the source of the move,"
+                    + " or cancel the restore (restore --cancel)");
         }
         if (marker.is(Generation.State.MOVING)) {
             reopen(source, marker);
@@ -324,9 +327,14 @@ final class Move {
         Marker marker = target.marker();
         String id = marker.generation().source();
         boolean isClaimed = marker.is(Generation.State.RESTORING);
-        if (isClaimed
-                && !id.startsWith(idPrefixOf(source))
-                && !id.equals(source.marker().generation().source())) {
+        Generation moving = source.marker().generation();
+        if (moving.state() == Generation.State.MOVING
+                && !id.equals(moving.source())
+                && !moving.source().startsWith(idPrefixOf(source, target))) {
+            throw new TransferRefusedException("nothing was changed, because the target of this move is "
+                    + moving.location() + "; name that one, or none to open only the source");
+        }
+        if (isClaimed && !id.startsWith(idPrefixOf(source)) && !id.equals(moving.source())) {
             throw new TransferRefusedException("nothing was changed, because another restore or move has closed "
                     + target.name() + "; check both URIs");
         }

@@ -194,7 +194,9 @@ final class OpenNamespace implements AutoCloseable {
     }
 
     static TransferRefusedException takenOver() {
-        return new TransferRefusedException("another restore or move has begun in this namespace; let that one finish");
+        return new TransferRefusedException(
+                "another restore or move has begun here, or an operator has cancelled this one;"
+                        + " read the audit log before you run it again");
     }
 
     // Entries.

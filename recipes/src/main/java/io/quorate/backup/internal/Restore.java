@@ -247,6 +247,12 @@ final class Restore {
             marker = target.marker();
         }
         boolean isClosed = marker.is(Generation.State.RESTORING);
+        if (isClosed && attempted.isPresent() && attempted.get().isTakenOverIn(marker)) {
+            return new UnfinishedTransfer(
+                    "another restore or move has closed the target " + target.name() + "; let that one end first",
+                    false,
+                    Optional.empty());
+        }
         Bytes present = marker.value();
         String state;
         if (isClosed) {

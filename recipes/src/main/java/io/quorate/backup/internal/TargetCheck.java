@@ -94,15 +94,16 @@ final class TargetCheck {
                         Doubt.MOVED_TARGET,
                         (namespace.isRoot() ? "" : namespace + " in ") + "the target has moved to "
                                 + generation.location()
-                                + ", and would serve clients again. If that place still serves, a lock can have two holders");
+                                + ", and would serve clients again."
+                                + " If that place still serves, a lock can have two holders");
             }
         });
     }
 
     private void checkTakeover(Marker marker) {
         if (!options.replaces()) {
-            throw new TransferRefusedException(
-                    "another restore or move into the target is not complete; finish it, cancel it, or ask to replace it (--replace)");
+            throw new TransferRefusedException("another restore or move into the target is not complete;"
+                    + " finish it, cancel it, or ask to replace it (--replace)");
         }
         if (marker.has(Marker.COPIED)) {
             questions.raise(Doubt.OTHER_DATA, "the target has the data of a move that lacks only its last step");

@@ -172,7 +172,7 @@ final class BreakerCommand implements Runnable {
     private void replaced(String name, @Nullable BreakerSnapshot before) {
         Instant now = Instant.now();
         if (before == null || before.overrideAt(now).isEmpty()) {
-            parent.notices().changed("it had no override", "breaker", "clear", name);
+            parent.notices().changed("until now, it had no override", "breaker", "clear", name);
             return;
         }
         ManualOverride former = before.override().orElseThrow();
@@ -181,7 +181,7 @@ final class BreakerCommand implements Runnable {
                 Duration.between(now, before.overrideEndsAt().orElseThrow()).toSeconds() + 1;
         parent.notices()
                 .changed(
-                        "it was " + mode + ": " + former.reason(),
+                        "until now, it was " + mode + ": " + former.reason(),
                         "breaker",
                         "override",
                         name,

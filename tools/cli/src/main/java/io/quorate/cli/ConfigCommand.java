@@ -11,6 +11,7 @@ import io.quorate.config.ConfigPublisher.Revision;
 import io.quorate.config.ConfigPublisher.Status;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
+import io.quorate.config.InvalidConfigException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -329,21 +330,22 @@ final class ConfigCommand implements Runnable {
     private boolean saveAndDelete(ConfigPublisher publisher, boolean isForced, SavedCopy copy)
             throws InterruptedException, IOException {
         String name = publisher.name();
-        ConfigEntries entries = ConfigSender.current(publisher).entries();
         parent.notices().changing("config", "history", name);
-        if (entries.isEmpty()) {
-            return publisher.delete(isForced);
-        }
-        String format = entries.keys().equals(Set.of(ConfigEntries.DOCUMENT)) ? "raw" : "properties";
+        String format;
         byte[] content;
         try {
-            content = ConfigFormat.parse(format).write(entries);
-        } catch (IllegalArgumentException e) {
+            ConfigEntries entries = ConfigSender.current(publisher).entries();
+            format = entries.keys().equals(Set.of(ConfigEntries.DOCUMENT)) ? "raw" : "properties";
+            content = entries.isEmpty() ? null : ConfigFormat.parse(format).write(entries);
+        } catch (IllegalArgumentException | InvalidConfigException e) {
             if (isForced) {
-                parent.notices().say("no copy is saved, because a file " + e.getMessage());
+                parent.notices().say("no copy is saved: " + e.getMessage());
                 return publisher.delete(true);
             }
             throw new IllegalArgumentException("no copy can be saved; take a backup, and add --force", e);
+        }
+        if (content == null) {
+            return publisher.delete(isForced);
         }
         Path file = copy.write(content);
         parent.notices().say("saved the current revision in " + file);

@@ -193,12 +193,12 @@ final class JobCommand implements Runnable {
         before.pause()
                 .ifPresentOrElse(
                         pause -> notices.changed(
-                                "it was paused by " + pause.by() + ": " + pause.reason(),
+                                "until now, it was paused by " + pause.by() + ": " + pause.reason(),
                                 "job",
                                 "pause",
                                 name,
                                 "--reason=" + pause.reason()),
-                        () -> notices.changed("it was not paused", "job", "resume", name));
+                        () -> notices.changed("until now, it ran on its schedule", "job", "resume", name));
     }
 
     /** Returns the job as an operator uses it: it is not started, and so takes no part in the runs. */

@@ -4,6 +4,7 @@ import io.quorate.embedded.RemoteMember;
 import io.quorate.spi.BackendView;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -44,6 +45,9 @@ final class MemberCommand implements Callable<Integer> {
     private String address = "";
 
     @Mixin
+    private Dialog dialog = new Dialog();
+
+    @Mixin
     private MemberConfig config = new MemberConfig();
 
     @Option(
@@ -59,9 +63,15 @@ final class MemberCommand implements Callable<Integer> {
                 .asOperator(parent.operator().name(), parent.operator().reason());
         parent.notices().preparing();
         try {
-            Optional<BackendView.Member> before = ensemble.describe().members().stream()
+            List<BackendView.Member> members = ensemble.describe().members();
+            Optional<BackendView.Member> before = members.stream()
                     .filter(member -> member.name().equals("member-" + id))
                     .findFirst();
+            if (action.equals("remove")
+                    && before.filter(BackendView.Member::voter).isPresent()) {
+                confirmRemoval(
+                        members.stream().filter(BackendView.Member::voter).count() - 1);
+            }
             parent.notices().changing("members");
             parent.notices().say("waiting until the change is complete, for at most " + Times.text(wait));
             switch (action) {
@@ -78,6 +88,23 @@ final class MemberCommand implements Callable<Integer> {
             parent.messages().println("quorate: " + Output.escaped(String.valueOf(e.getMessage())));
             parent.messages().flush();
             return QuorateCommand.FAILED;
+        }
+    }
+
+    /** Asks before a removal that these settings cannot undo, or that leaves no second copy of the data. */
+    private void confirmRemoval(long votersLeft) throws IOException {
+        if (votersLeft == 1) {
+            confirm("only one voter remains, and the loss of its disk loses data");
+        }
+        if (votersLeft > 0 && config.load(parent.environment()).id() == id) {
+            confirm("the member of these settings leaves, and its clients lose their connection."
+                    + " To undo that, you need the settings of a remaining voter");
+        }
+    }
+
+    private void confirm(String effect) {
+        if (!dialog.confirm(effect)) {
+            throw new IllegalStateException("nothing was changed, because the removal was not confirmed");
         }
     }
 

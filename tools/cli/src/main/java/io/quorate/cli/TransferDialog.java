@@ -40,8 +40,8 @@ final class TransferDialog {
             names = "--allow",
             split = ",",
             paramLabel = "CASE",
-            description =
-                    "Continues although the place looks wrong in this way, which --yes does not. The refusal names the case.")
+            description = "Continues although the place looks wrong in this way, which --yes does not."
+                    + " The refusal names the case.")
     private List<String> allowed = new ArrayList<>();
 
     private final Set<Doubt> typed = EnumSet.noneOf(Doubt.class);
@@ -144,7 +144,8 @@ final class TransferDialog {
     /** Returns a command line for a shell, without the passwords of URIs. */
     static String line(List<String> arguments) {
         return arguments.stream()
-                .map(word -> word.replaceAll("(?i)([?&][^=&]*(password|secret|digest)[^=&]*=)[^&]*", "$1PASSWORD")
+                .map(word -> word.replaceAll(
+                                "(?i)([?&][^=&]*(password|secret|digest)(?!File=)[^=&]*=)[^&]*", "$1PASSWORD")
                         .replaceFirst("(//[^:/]*:).*@", "$1PASSWORD@"))
                 .map(Notices::quoted)
                 .collect(Collectors.joining(" ", "quorate ", ""));

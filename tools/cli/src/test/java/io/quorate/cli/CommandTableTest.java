@@ -30,6 +30,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -393,6 +394,32 @@ final class CommandTableTest {
 
         assertThat(run(1, in("/", "breaker list")).out()).contains("partly-open");
         assertThat(run(0, in("/", "breaker show payments")).out()).contains("open on: shop-1");
+    }
+
+    @Full
+    @Test
+    void riskyRemovalOfAVoterNeedsAnAnswer() throws Exception {
+        Path key = Files.writeString(Files.createTempFile(directory, "key", ""), "5a".repeat(32));
+        String settings = "cluster=shop\nbootstrap=true\nkey.file=" + key;
+        try (ServerSocket one = new ServerSocket(0);
+                ServerSocket two = new ServerSocket(0)) {
+            settings += "\nmember.1=127.0.0.1:" + one.getLocalPort() + "\nmember.2=127.0.0.1:" + two.getLocalPort();
+        }
+        List<EnsembleMember> members = new ArrayList<>();
+        for (String id : List.of("1", "2")) {
+            Path file = Files.writeString(directory.resolve(id), settings + "\nmember=" + id + "\ndirectory=data" + id);
+            members.add(backends.closeLater(
+                    EnsembleMember.of(MemberOptions.load(file)).start()));
+        }
+        for (EnsembleMember member : members) {
+            assertThat(member.awaitServing(Duration.ofMinutes(1))).isTrue();
+        }
+        String removal = "member remove 1 --config " + directory.resolve("1");
+
+        assertThat(StalledCommand.interrupt(removal, "only one voter remains", 130))
+                .contains("nothing was changed");
+        assertThat(members.get(1).describe().members()).hasSize(2);
+        assertThat(run(0, removal + " --yes").err()).contains("the settings of a remaining voter");
     }
 
     @Full

@@ -4,6 +4,9 @@ import static io.quorate.cli.OldInstance.LIMIT;
 import static io.quorate.cli.OldInstance.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
@@ -248,6 +251,19 @@ final class ConfigCommandTest {
         assertThat(out.strip()).isEqualTo("none");
         expect(1, "delete", "shop", "--force", "--json");
         assertThat(json().get("deleted").asBoolean()).isFalse();
+    }
+
+    @Test
+    void damagedConfigurationIsDeletedWithForce() throws Exception {
+        try (Quorate tool = Quorate.open(ensemble.backend())) {
+            tool.commit(Commit.builder()
+                    .create(Key.of("/config/shop/.head"), Bytes.utf8("damaged"))
+                    .build());
+        }
+
+        expect(QuorateCommand.FAILED, "delete", "shop");
+        assertThat(err).contains("add --force");
+        expect(0, "delete", "shop", "--force");
     }
 
     @Test

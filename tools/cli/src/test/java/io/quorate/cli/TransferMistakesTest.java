@@ -12,11 +12,13 @@ import io.quorate.cli.TransferScene.Result;
 import io.quorate.cli.TransferScene.Transfer;
 import io.quorate.support.Full;
 import io.quorate.support.Gate;
+import io.quorate.support.postgres.PostgresServer;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -272,6 +274,26 @@ final class TransferMistakesTest {
 
     @Full
     @Test
+    void cancellationWithAnotherTargetIsRefused() throws Exception {
+        try (TransferScene scene = scene(Transfer.MOVE, Kind.EMBEDDED)) {
+            String cancel = scene.command().replace(scene.target, BACKENDS.create(Kind.EMBEDDED)) + " --cancel";
+            List<Result> cancellations = new ArrayList<>();
+
+            Result move = run(scene.command(), line -> {
+                if (line.startsWith("wrote") && cancellations.isEmpty()) {
+                    cancellations.add(run(cancel));
+                }
+                return false;
+            });
+
+            assertThat(cancellations.get(0).printed())
+                    .contains("the target of this move is " + scene.target.replaceFirst("//.*@", "//"));
+            scene.assertDone(move);
+        }
+    }
+
+    @Full
+    @Test
     void pathOfAUriAndNamespaceAreOnePlace() throws Exception {
         try (TransferScene scene = scene(Transfer.MOVE, Kind.EMBEDDED)) {
             String byPath = scene.source + "/" + scene.namespace;
@@ -308,8 +330,33 @@ final class TransferMistakesTest {
         }
     }
 
+    @Full
+    @Test
+    void printedUriLeadsToTheMovedData() throws Exception {
+        for (String target : List.of(
+                BACKENDS.create(Kind.POSTGRESQL) + "?sslmode=disable&schema=other",
+                "embedded:" + directory.resolve("three") + "?members=3")) {
+            String source = BACKENDS.create(Kind.EMBEDDED);
+            try (Quorate client = Quorate.open(source)) {
+                client.atomicLong("sold").addAndGet(7);
+            }
+
+            String advice = run("move --yes --uri " + source + " --to " + target)
+                    .after("note: restart the clients with the URI ")
+                    .orElseThrow();
+
+            String uri = advice.substring(0, advice.indexOf(' '));
+            assertThatThrownBy(() -> Quorate.open(source)).hasMessageContaining(uri);
+            try (Quorate client = Quorate.open(uri.replace("//", "//" + PostgresServer.USER + "@"))) {
+                assertThat(client.atomicLong("sold").get()).isEqualTo(7);
+            }
+        }
+    }
+
     @Test
     void printedCommandIsQuotedAndHasNoPassword() {
+        assertThat(TransferDialog.line(List.of("postgresql://db/shop?passwordFile=/run/db")))
+                .contains("=/run/db");
         assertThat(TransferDialog.line(List.of("my file", "--to=postgresql://app:s@cret@db/shop?password=secret&a=b")))
                 .isEqualTo("quorate 'my file' '--to=postgresql://app:PASSWORD@db/shop?password=PASSWORD&a=b'");
     }
