@@ -81,7 +81,7 @@ final class KubernetesTest {
         shell.run("kubectl delete pvc data-shop-1 --wait=false");
         shell.run("kubectl set image statefulset shop shop=registry.example/shop:2");
         awaitHealthy(3);
-        assertThat(cluster.log("shop-1")).contains("finds its directory empty");
+        assertThat(cluster.log("shop-1")).contains("has lost its data");
 
         killLeader();
         awaitHealthy(3);
