@@ -422,6 +422,16 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         }
 
         /**
+         * Sets whether a client with a namespace creates the entry {@code /~used} after its first ticket; true by
+         * default. The entry lets commands tell the namespace from a mistyped one while all locks are free. Turn it off
+         * in a tool whose user types the namespace.
+         */
+        public Builder marksNamespace(boolean marks) {
+            session = session.toBuilder().marksNamespace(marks).build();
+            return this;
+        }
+
+        /**
          * Sets the executor that runs callbacks and completes the futures of recipes. The client never shuts it down.
          * By default the client uses daemon threads of its own.
          */

@@ -8,8 +8,10 @@ import java.util.Locale;
  * confirmation} is not enough, because scripts confirm everything.
  */
 public enum Doubt {
-    /** The source or the backup has no data. An idle application that only uses locks looks the same. */
+    /** The source or the backup has no data. A source in which an application has left its mark is not empty. */
     EMPTY_SOURCE,
+    /** The source of a move looks unused, and its backend has other namespaces or clients, which would continue. */
+    OTHER_CLIENTS,
     /** The source is outdated, because its data has moved, or another member was recovered. */
     OUTDATED_SOURCE,
     /** A namespace below the source has moved, or its restore is not complete. */

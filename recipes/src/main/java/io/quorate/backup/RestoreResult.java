@@ -8,7 +8,8 @@ import java.util.Optional;
 /**
  * The result of a restore or a move.
  *
- * @param entries the number of entries that this call has written; 0 if an earlier call had done all the work
+ * @param entries the number of entries that this call has written; 0 if an earlier call had done all the work. A move
+ *     does not count the audit log and the marks of use
  * @param revision each token of the namespace is larger from now on
  * @param notes remarks for the operator, one sentence each
  * @param replaced the backup of the entries that the target had, if it had any

@@ -44,12 +44,14 @@ import org.jspecify.annotations.Nullable;
 final class GenerationSession extends ForwardingSession {
 
     private final SessionLifecycle lifecycle;
+    private final NamespaceMark mark;
     private volatile Generation generation = Generation.FIRST;
     private volatile boolean isOutdated;
 
     private GenerationSession(Session session) {
         super(session);
         this.lifecycle = new SessionLifecycle(session.id());
+        this.mark = new NamespaceMark(session);
     }
 
     /** Wraps a session that was just opened. The future fails if clients may not use the namespace. */
@@ -129,6 +131,7 @@ final class GenerationSession extends ForwardingSession {
         return relay(
                 session.enqueueAll(queues, label, value, listsAhead),
                 tickets -> Revisions.toClient(generation, tickets),
+                mark::create,
                 tickets -> tickets.forEach(session::dequeue));
     }
 
@@ -149,20 +152,23 @@ final class GenerationSession extends ForwardingSession {
 
     private <T extends @Nullable Object> CompletableFuture<T> relay(
             CompletableFuture<T> request, UnaryOperator<T> translation) {
-        return relay(request, translation, unwanted -> {});
+        return relay(request, translation, () -> {}, unwanted -> {});
     }
 
     /** Translates the result of a request, and discards it if the caller has just given up. */
     private <T extends @Nullable Object> CompletableFuture<T> relay(
-            CompletableFuture<T> request, UnaryOperator<T> translation, Consumer<T> discard) {
+            CompletableFuture<T> request, UnaryOperator<T> translation, Runnable onSuccess, Consumer<T> discard) {
         CompletableFuture<T> result = cancelling(request);
         request.whenComplete((value, failure) -> {
             if (isOutdated) {
                 result.completeExceptionally(expired());
             } else if (failure != null) {
                 result.completeExceptionally(failure);
-            } else if (!result.complete(generation.offset() == 0 ? value : translation.apply(value))) {
-                discard.accept(value);
+            } else {
+                onSuccess.run();
+                if (!result.complete(generation.offset() == 0 ? value : translation.apply(value))) {
+                    discard.accept(value);
+                }
             }
         });
         return result;

@@ -23,11 +23,13 @@ public final class SessionOptions {
     private final String ownerName;
     private final Duration timeout;
     private final Key namespace;
+    private final boolean marksNamespace;
 
     private SessionOptions(Builder from) {
         this.ownerName = from.ownerName;
         this.timeout = from.timeout;
         this.namespace = from.namespace;
+        this.marksNamespace = from.marksNamespace;
         if (ownerName.isBlank()) {
             throw new IllegalArgumentException(
                     "the owner name must not be blank: it shows others which client holds a lock");
@@ -70,6 +72,11 @@ public final class SessionOptions {
         return namespace;
     }
 
+    /** Returns the value of {@link Builder#marksNamespace}. */
+    public boolean marksNamespace() {
+        return marksNamespace;
+    }
+
     @Override
     public String toString() {
         return "SessionOptions[ownerName=" + ownerName + ", timeout=" + timeout + ", namespace=" + namespace + "]";
@@ -81,6 +88,7 @@ public final class SessionOptions {
         private String ownerName;
         private Duration timeout = DEFAULT_TIMEOUT;
         private Key namespace = Key.ROOT;
+        private boolean marksNamespace = true;
 
         private Builder(String ownerName) {
             this.ownerName = ownerName;
@@ -90,6 +98,7 @@ public final class SessionOptions {
             this.ownerName = from.ownerName;
             this.timeout = from.timeout;
             this.namespace = from.namespace;
+            this.marksNamespace = from.marksNamespace;
         }
 
         /**
@@ -113,6 +122,12 @@ public final class SessionOptions {
         /** Sets the key below which all keys of the session live. */
         public Builder namespace(Key value) {
             this.namespace = value;
+            return this;
+        }
+
+        /** Sets whether the client creates {@link Place#USED}; true by default. A backend ignores it. */
+        public Builder marksNamespace(boolean value) {
+            this.marksNamespace = value;
             return this;
         }
 

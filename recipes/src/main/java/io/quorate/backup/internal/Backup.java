@@ -32,7 +32,12 @@ final class Backup {
     private static final Pattern NEWER_GENERATION = Pattern.compile("quorate generation (?!1\n)\\d+\n");
 
     /** The content of the file, and the tickets that existed while it was taken. */
-    record Taken(BackupFile.Content content, Survey survey, Inventory data) {}
+    record Taken(BackupFile.Content content, Survey survey, Inventory data) {
+
+        boolean looksUnused() {
+            return data.entries() == 0 && data.marked.isEmpty() && survey.tickets.isEmpty();
+        }
+    }
 
     private final OpenNamespace source;
     private final Backups.Recipes recipes;
@@ -65,7 +70,7 @@ final class Backup {
     /** Raises a doubt if the source has turned out to be unused, or outdated in part. */
     void check(Taken taken, Questions questions) throws InterruptedException {
         taken.data().checkParts(source.name(), questions);
-        if (taken.data().entries() == 0 && taken.survey().tickets.isEmpty()) {
+        if (taken.looksUnused()) {
             Place place = source.place();
             questions.raise(
                     Doubt.EMPTY_SOURCE,

@@ -6,6 +6,7 @@ import io.quorate.Key;
 import io.quorate.backup.Doubt;
 import io.quorate.recipe.AuditLog;
 import io.quorate.spi.Generation;
+import io.quorate.spi.Place;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Tells from the persistent entries of a namespace or a backup whether it has data, and whose. Parents, unused queues,
- * generations and audit logs are no data.
+ * marks of use, generations and audit logs are no data.
  */
 final class Inventory {
 
@@ -35,6 +36,12 @@ final class Inventory {
 
     private long entries;
 
+    /** The number of entries that are {@linkplain #isBookkeeping bookkeeping}. */
+    long bookkeeping;
+
+    /** The namespaces in which an application has taken a ticket. */
+    final Set<Key> marked = new TreeSet<>();
+
     /** The namespaces below this one that refuse clients. */
     final SortedMap<Key, Generation> closed = new TreeMap<>();
 
@@ -42,9 +49,12 @@ final class Inventory {
         this.recipes = recipes;
     }
 
-    /** Returns whether a key belongs to a generation or an audit log. */
+    /** Returns whether a key belongs to a generation, an audit log or a mark of use. */
     static boolean isBookkeeping(Key key) {
-        return AuditLog.contains(key) || key.segments().contains(Generation.KEY.name());
+        return AuditLog.contains(key)
+                || key.segments().contains(Generation.KEY.name())
+                || key.name().equals(Place.USED.name())
+                || key.segments().contains(Place.COMMANDS.name());
     }
 
     void add(Entry entry) {
@@ -56,7 +66,11 @@ final class Inventory {
                     .filter(found -> found.state() != Generation.State.ACTIVE)
                     .ifPresent(found -> closed.put(parent, found));
         }
+        if (key.name().equals(Place.USED.name())) {
+            marked.add(parent);
+        }
         if (isBookkeeping(key)) {
+            bookkeeping++;
             return;
         }
         if (entry.optionalValue().map(Bytes::size).orElse(0) > 0) {
@@ -117,9 +131,10 @@ final class Inventory {
         return entries;
     }
 
-    /** Returns the namespace of each recipe with data. */
+    /** Returns the namespace of each recipe with data, and the marked ones. */
     Stream<Key> namespaces() {
-        return names.stream().map(Inventory::namespaceOf).distinct();
+        return Stream.concat(names.stream().map(Inventory::namespaceOf), marked.stream())
+                .distinct();
     }
 
     /** Returns an example from a namespace that has no name in common with other data, if there is one. */
@@ -138,7 +153,8 @@ final class Inventory {
         if (closed.isEmpty()) {
             return;
         }
-        boolean isAll = names.stream().allMatch(name -> closed.keySet().stream().anyMatch(name::startsWith));
+        boolean isAll = Stream.concat(names.stream(), marked.stream())
+                .allMatch(name -> closed.keySet().stream().anyMatch(name::startsWith));
         String parts = closed.entrySet().stream()
                 .map(part -> part.getKey()
                         + (part.getValue().state() == Generation.State.RESTORING

@@ -13,6 +13,7 @@ import io.quorate.backup.TransferRefusedException;
 import io.quorate.backup.UnfinishedTransfer;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Generation;
+import io.quorate.spi.Place;
 import io.quorate.spi.Read;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -96,6 +97,9 @@ final class Move {
 
     private void checkSource(Backup.Taken trial, Clients clients) throws InterruptedException {
         backup.check(trial, questions);
+        if (trial.looksUnused() && clients.inside().isEmpty()) {
+            checkNoOtherClients(clients);
+        }
         List<Key> nested = Stream.concat(
                         trial.data().namespaces(),
                         trial.survey().tickets.stream().map(Inventory::namespaceOf))
@@ -113,7 +117,25 @@ final class Move {
             questions.confirm(
                     "clients",
                     "the clients of " + source.name() + " lose their locks, and cannot work until they use " + location
-                            + ". Connected are " + Clients.list(live));
+                            + (clients.inside().isEmpty()
+                                    ? ". These clients of the backend may use other namespaces: "
+                                    : ". Connected are ")
+                            + Clients.list(live));
+        }
+    }
+
+    /** The move of a mistyped namespace stops no client, so the application would then run on both backends. */
+    private void checkNoOtherClients(Clients clients) throws InterruptedException {
+        Place place = source.place();
+        if (!clients.nearby().isEmpty() || !place.otherNamespaces().isEmpty()) {
+            String others = place.otherNamespaces().isEmpty()
+                    ? "the clients " + Clients.list(clients.nearby())
+                    : place.describeOthers();
+            questions.raise(
+                    Doubt.OTHER_CLIENTS,
+                    "no application is known to use " + source.location() + ", but this backend has " + others
+                            + ". The move does not stop clients of other namespaces. If one of them gets the new URI,"
+                            + " a lock can have two holders");
         }
     }
 
@@ -213,7 +235,7 @@ final class Move {
 
             Optional<Path> saved = restore.save(claim, check);
             claim.raiseTo(summary.revision());
-            long entries = restore.load(claim, file, summary, saved);
+            long entries = restore.load(claim, file, summary, saved) - taken.data().bookkeeping;
             claim.reach(Marker.COPIED, "");
             Bytes moved = moving.in(Generation.State.MOVED, id, location).format();
             source.change(

@@ -56,8 +56,13 @@ public final class PlaceSurvey {
             "semaphores",
             "shards",
             "tasks",
+            Place.USED.name(),
+            Place.COMMANDS.name(),
             AuditLog.ROOT.name(),
             Generation.KEY.name());
+
+    /** The roots that {@code quorate lock} and {@code quorate lead} create. */
+    private static final Set<String> OF_COMMANDS = Set.of("locks", "leaders", Place.COMMANDS.name());
 
     private final SurveySupport tree;
     private final Key location;
@@ -152,11 +157,23 @@ public final class PlaceSurvey {
             }
         }
         boolean isUsed = used.remove(location);
-        return new Place(name, location, isUsed, List.copyOf(used), otherSessions);
+        List<String> roots = children(location)
+                .filter(child -> showsUse(location, child, used, 0))
+                .map(Key::name)
+                .toList();
+        boolean hasOnlyCommands = roots.contains(Place.COMMANDS.name()) && OF_COMMANDS.containsAll(roots);
+        return new Place(name, location, isUsed, hasOnlyCommands, List.copyOf(used), otherSessions);
     }
 
     private boolean showsUse(Key namespace, Key child, Set<Key> used, int otherSessions) {
+        if (child.name().equals(AuditLog.ROOT.name()) || child.name().equals(Generation.KEY.name())) {
+            // A command with a mistyped namespace leaves them, too.
+            return false;
+        }
         boolean isOwn = namespace.equals(location);
+        if (child.name().equals(Place.USED.name())) {
+            return true;
+        }
         if (ROOTS.contains(child.name())) {
             return isOwn || !(namespace.name().equals(SERVICES) || location.startsWith(child));
         }

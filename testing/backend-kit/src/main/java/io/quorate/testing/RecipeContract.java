@@ -121,7 +121,9 @@ public abstract class RecipeContract implements BackendFixture.Factory {
         Quorate.Builder options = Quorate.builder()
                 .ownerName(owner)
                 .sessionTimeout(fixture.sessionTimeout())
-                .namespace(fixture.namespace());
+                .namespace(fixture.namespace())
+                // Contracts count requests, and inject faults into the next one.
+                .marksNamespace(false);
         virtualCallbacks(owner).ifPresent(options::callbackExecutor);
         return options;
     }

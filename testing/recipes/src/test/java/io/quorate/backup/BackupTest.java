@@ -354,7 +354,9 @@ final class BackupTest extends RecipeContract {
                 .move(
                         shiftedTo("target"),
                         "elsewhere",
-                        at(NOW).allow(Doubt.EMPTY_SOURCE).build());
+                        at(NOW).allow(Doubt.EMPTY_SOURCE)
+                                .allow(Doubt.OTHER_CLIENTS)
+                                .build());
 
         for (String namespace : List.of("outer", "outer/inner")) {
             assertThatThrownBy(() -> admin(namespace).restore(file, replacing().build()))

@@ -59,10 +59,10 @@ final class SharedNamespaceTest {
             assertThat(session.list(Key.ROOT, Listing.Content.KEYS, Read.LATEST)
                             .join()
                             .keys())
-                    .containsExactlyInAnyOrder(Key.of("/locks"), Key.of("/queue"));
+                    .containsExactlyInAnyOrder(Key.of("/locks"), Key.of("/~used"), Key.of("/queue"));
             assertThat(session.snapshot(Key.ROOT).join().entries())
                     .extracting(entry -> entry.key().toString())
-                    .allMatch(key -> key.startsWith("/locks") || key.startsWith("/queue"));
+                    .allMatch(key -> key.startsWith("/locks") || key.startsWith("/queue") || key.equals("/~used"));
         }
     }
 

@@ -1,14 +1,6 @@
 package io.quorate.cli;
 
-import io.quorate.AccessDeniedException;
-import io.quorate.BackendUnavailableException;
-import io.quorate.Bytes;
-import io.quorate.Commit;
-import io.quorate.CommitFailedException;
-import io.quorate.Key;
-import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
-import io.quorate.lock.DistributedLock;
 import io.quorate.spi.Place;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -17,17 +9,17 @@ import picocli.CommandLine.ScopeType;
 /** Refuses a namespace that looks mistyped or forgotten. */
 final class PlaceCheck {
 
-    /**
-     * Shows that a command has held a lock in the namespace. A backend removes empty queues, so without this entry a
-     * cron job would begin to fail when another application joins the backend.
-     */
-    private static final Key USED = DistributedLock.ROOT.child("~used");
-
     @Option(
             names = "--allow-empty-namespace",
             scope = ScopeType.INHERIT,
             description = "Accepts a namespace that no application seems to use, such as a new one.")
     private boolean allowsEmpty;
+
+    private Optional<HeldName> held = Optional.empty();
+
+    void setHeld(HeldName name) {
+        held = Optional.of(name);
+    }
 
     /**
      * Checks the namespace of a client.
@@ -35,16 +27,17 @@ final class PlaceCheck {
      * @throws IllegalArgumentException if it looks wrong
      */
     void check(Quorate quorate, Access access, Notices notices) throws InterruptedException {
-        if (access == Access.HOLDING && quorate.get(USED).isPresent()) {
+        if (held.isPresent() && held.get().isRemembered(quorate)) {
             return;
         }
         Place place = quorate.context().awaitForever(quorate.admin()::place);
-        Optional<String> doubt = place.doubt().filter(text -> !allowsEmpty);
+        Optional<String> doubt =
+                place.doubt().or(() -> doubtAboutNewName(place)).filter(text -> !allowsEmpty);
         if (doubt.isPresent()) {
             notices.sayPlace();
             if (access == Access.WATCHING) {
                 notices.say(doubt.get());
-            } else if (access.creates() && place.otherNamespaces().isEmpty()) {
+            } else if (access.creates() && isFirstUse(place)) {
                 notices.say("this is the first use of this backend");
             } else {
                 throw new IllegalArgumentException(
@@ -53,19 +46,20 @@ final class PlaceCheck {
         } else if (access != Access.HOLDING && !place.namespacesBelow().isEmpty()) {
             notices.say("this backend also has " + place.describeOthers() + "; see --namespace");
         }
-        if (access == Access.HOLDING) {
-            markUsed(quorate);
+        if (held.isPresent()) {
+            held.get().remember(quorate);
         }
     }
 
-    private static void markUsed(Quorate quorate) throws InterruptedException {
-        try {
-            quorate.commit(Commit.builder().create(USED, Bytes.EMPTY).build());
-        } catch (CommitFailedException
-                | AccessDeniedException
-                | BackendUnavailableException
-                | OutcomeUnknownException e) {
-            // Another command was faster, or the backend takes no data. The lock does not depend on the entry.
-        }
+    /** A lock in the wrong namespace excludes no client, so a connected client is reason enough to refuse it. */
+    private boolean isFirstUse(Place place) {
+        return place.otherNamespaces().isEmpty() && (held.isEmpty() || place.otherSessions() == 0);
+    }
+
+    private Optional<String> doubtAboutNewName(Place place) {
+        return held.filter(name ->
+                        place.hasOnlyCommands() && !place.otherNamespaces().isEmpty())
+                .map(name -> "only commands with other names have used " + place.namespace() + "; this backend has "
+                        + place.describeOthers());
     }
 }

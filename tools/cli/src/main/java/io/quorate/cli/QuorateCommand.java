@@ -191,6 +191,9 @@ public final class QuorateCommand implements Runnable {
         List<CommandLine> lines = parsed.asCommandLineList();
         ParseResult subcommand = lines.get(lines.size() - 1).getParseResult();
         access = Access.of(subcommand);
+        if (access == Access.HOLDING) {
+            placeCheck.setHeld(new HeldName(subcommand.commandSpec().name(), subcommand.matchedPositionalValue(0, "")));
+        }
         createsSchema = access.creates() && !subcommand.hasMatchedOption("--dry-run");
         try (secured;
                 Notices opened = new Notices(messages(), parsed)) {
@@ -391,6 +394,7 @@ public final class QuorateCommand implements Runnable {
         return Quorate.builder()
                 .ownerName(owner == null ? defaultOwner() : owner)
                 .namespace(Key.of(namespace))
+                .marksNamespace(false)
                 .operator(operator.name(), operator.reason())
                 .sessionTimeout(sessionTimeout);
     }

@@ -43,6 +43,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs each command as a tired operator would, while an application works. A new command needs a row here. */
@@ -356,10 +358,48 @@ final class CommandTableTest {
         run(FAILED, in("/shop", "config publish a b=c"));
         run(0, in("/shop", "config publish a b=c --allow-empty-namespace"));
 
-        assertThat(keys()).contains(Key.of("/cron/locks/~used"));
+        assertThat(keys()).contains(Key.of("/cron/~commands"));
         assertThat(run(0, in("/cron", "lock a -- true")).err()).isEmpty();
         assertThat(run(0, in("/cron", "who")).out()).isEqualToIgnoringNewLines("none");
         assertThat(run(FAILED, in("/", "who a")).err()).contains("this backend has /cron, /shop");
+    }
+
+    @Test
+    void idleApplicationShowsItsNamespace() throws InterruptedException {
+        Quorate orders = backends.closeLater(
+                Quorate.builder().namespace(Key.of("orders")).open(backend));
+        run(FAILED, in("/order", "lock a -- true"));
+        TestBackends.token(orders);
+
+        for (String line : List.of("who", "lock a -- true", "lead a -- true")) {
+            assertThat(run(FAILED, in("/order", line)).err()).containsPattern("this backend has \\S*/orders");
+            run(0, in("/orders", line));
+        }
+    }
+
+    @Test
+    void cronJobDoesNotHideAForgottenNamespace() throws InterruptedException {
+        Quorate shop =
+                backends.closeLater(Quorate.builder().namespace(Key.of("shop")).open(backend));
+        shop.lock("stock").acquire().close();
+        run(0, in("/", "lock cron --allow-empty-namespace -- true"));
+
+        for (String line : List.of("lock stock -- true", "lead stock -- true")) {
+            assertThat(run(FAILED, in("/", line)).err()).contains("/shop", "--allow-empty-namespace");
+        }
+        assertThat(run(0, in("/", "lock cron -- true")).err()).isEmpty();
+        run(0, in("/", "lock stock --allow-empty-namespace -- true"));
+        run(0, in("/", "lock stock -- true"));
+    }
+
+    @Full
+    @ParameterizedTest
+    @EnumSource
+    void freeLocksHideNoNamespaceOnAServer(TestBackends.Kind kind) throws Exception {
+        useServer(kind);
+        backend = backends.closeLater(Backends.create(uri));
+        idleApplicationShowsItsNamespace();
+        cronJobDoesNotHideAForgottenNamespace();
     }
 
     @Test

@@ -35,7 +35,9 @@ final class PlaceTest {
 
         Quorate orders = backends.closeLater(open(backend, "/orders"));
         assertThat(place(backend, "/orders").otherSessions()).isOne();
-        assertThat(place(backend, "/orders").doubt()).isEmpty();
+        assertThat(place(backend, "/orders").doubt())
+                .contains("nothing is in " + path + "/orders; the connected clients may use another namespace");
+        assertThat(place(backend, "/").doubt()).isEmpty();
 
         backends.closeLater(orders.lock("jobs").acquire());
         backends.closeLater(open(backend, "/services/mail")).atomicLong("sent").addAndGet(1);

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The table of the page "Backups and moves": each command against each mistake of an operator. */
@@ -269,6 +270,38 @@ final class TransferMistakesTest {
                 process.destroyForcibly();
             }
             scene.assertAsBefore();
+        }
+    }
+
+    @Full
+    @ParameterizedTest
+    @EnumSource
+    void applicationWithFreeLocksMovesOnlyByItsName(Kind source) throws Exception {
+        try (TransferScene scene = scene(Transfer.MOVE, source)) {
+            String name = scene.namespace + "-orders";
+            String right = scene.command().replace("--namespace " + scene.namespace, "--namespace " + name);
+            String typo = right.replace("-orders", "-order");
+            Quorate.Builder orders = Quorate.builder().namespace(Key.of(name));
+            long token;
+            try (Quorate idle = orders.open(scene.source)) {
+                token = TestBackends.token(idle);
+                scene.isRefused(typo + " --allow empty-source", "--allow other-clients", name);
+                assertThat(succeeds(typo + " --allow empty-source --allow other-clients")
+                                .printed())
+                        .containsPattern("entries: +0")
+                        .contains("may use other namespaces");
+                assertThat(idle.admin().place().join().otherNamespaces())
+                        .doesNotContain(Key.of(scene.namespace + "-order"));
+                succeeds(right);
+            }
+            assertThatThrownBy(() -> orders.open(scene.source)).hasMessageContaining("has moved");
+            String fileAndPlace = directory.resolve("locks.backup") + " --namespace " + name + " --uri ";
+            succeeds("backup " + fileAndPlace + scene.target);
+            // An application marks its namespace again after a loss, so the mark does not show that a backup is good.
+            scene.isRefused("restore " + fileAndPlace + scene.target, "--allow empty-source");
+            try (Quorate moved = orders.open(scene.target)) {
+                assertThat(TestBackends.token(moved)).isGreaterThan(token);
+            }
         }
     }
 

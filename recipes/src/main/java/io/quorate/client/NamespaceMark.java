@@ -1,0 +1,36 @@
+package io.quorate.client;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.QuorateException;
+import io.quorate.spi.Place;
+import io.quorate.spi.Session;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Creates {@link Place#USED} after the first ticket of a session. No caller waits for the commit. It fails if the entry
+ * exists or the client may not write it, and only the next session tries again. Thread-safe.
+ */
+final class NamespaceMark {
+
+    private final Session session;
+    private final AtomicBoolean isDue;
+
+    NamespaceMark(Session session) {
+        this.session = session;
+        boolean isRoot =
+                session.options().namespace().isRoot() && session.location().isRoot();
+        this.isDue = new AtomicBoolean(!isRoot && session.options().marksNamespace());
+    }
+
+    /** Called before the caller receives a ticket, so that the commit precedes the release and the session's end. */
+    void create() {
+        if (isDue.get() && isDue.getAndSet(false)) {
+            try {
+                session.commit(Commit.builder().create(Place.USED, Bytes.EMPTY).build());
+            } catch (QuorateException e) {
+                // The ticket does not depend on the entry.
+            }
+        }
+    }
+}
