@@ -35,6 +35,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.AutoClose;
@@ -425,9 +428,14 @@ final class CommandTableTest {
                 client,
                 "payments",
                 CircuitBreakerOptions.builder().minimumVotingInstances(2).build());
-        for (int i = 0; i < 200; i++) {
-            breaker.tryAcquirePermission().ifPresent(call -> call.onError(new IOException("refused")));
-        }
+        // An instance without calls withdraws its window.
+        ScheduledExecutorService caller = Executors.newSingleThreadScheduledExecutor();
+        backends.<AutoCloseable>closeLater(caller::shutdownNow);
+        caller.scheduleWithFixedDelay(
+                () -> breaker.tryAcquirePermission().ifPresent(call -> call.onError(new IOException("refused"))),
+                0,
+                10,
+                TimeUnit.MILLISECONDS);
         OperatedShop.await(
                 client.admin().watchCircuitBreakers(),
                 all -> all.values().stream().anyMatch(each -> !each.openAlone().isEmpty()));

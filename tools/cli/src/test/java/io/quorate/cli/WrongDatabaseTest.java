@@ -43,6 +43,8 @@ final class WrongDatabaseTest {
             "a FILE.json",
             "move",
             "--cancel",
+            "job pause",
+            "a --reason test",
             "breaker override",
             "a disabled --reason test",
             "config publish",
