@@ -515,7 +515,7 @@ final class Host implements ServedEnsemble {
 
     /** Returns a client whose sessions the members of this process serve. */
     EmbeddedBackend newClient() {
-        return newClient(CompletableFuture::new, () -> {});
+        return newClient(() -> CompletableFuture.completedFuture(null), () -> {});
     }
 
     /**

@@ -63,8 +63,8 @@ public final class EmbeddedBackend implements Backend {
      * @param address the result of {@link #address()}
      * @param view describes the ensemble
      * @param start called before each session is opened. The session fails if the future completes, on any thread, with
-     *     the reason why the ensemble cannot start. A client of an ensemble that others start gives a future that never
-     *     completes
+     *     the reason why the ensemble cannot start. It completes with null after the start, or at once if others start
+     *     the ensemble
      * @param onClose called at the end of the first {@link #close}
      */
     public EmbeddedBackend(
@@ -102,7 +102,7 @@ public final class EmbeddedBackend implements Backend {
             throw e;
         }
         eventLoops.add(eventLoop);
-        SessionOpening opening = new SessionOpening(this, options, eventLoop);
+        SessionOpening opening = new SessionOpening(this, options, eventLoop, startFailure);
         frontEnd.submit(opening::begin);
         startFailure.thenAccept(failure -> {
             if (failure != null) {

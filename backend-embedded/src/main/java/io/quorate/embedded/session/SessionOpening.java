@@ -22,6 +22,7 @@ final class SessionOpening {
     private final FrontEnd frontEnd;
     private final SessionOptions options;
     private final ClosableEventLoop eventLoop;
+    private final CompletableFuture<@Nullable QuorateException> startFailure;
     final CompletableFuture<Session> future = new CompletableFuture<>();
     private boolean over;
     private @Nullable Member asked;
@@ -29,7 +30,12 @@ final class SessionOpening {
     private byte @Nullable [] password;
     private long firstSentNanos;
 
-    SessionOpening(EmbeddedBackend backend, SessionOptions options, ClosableEventLoop eventLoop) {
+    SessionOpening(
+            EmbeddedBackend backend,
+            SessionOptions options,
+            ClosableEventLoop eventLoop,
+            CompletableFuture<@Nullable QuorateException> startFailure) {
+        this.startFailure = startFailure;
         this.backend = backend;
         this.frontEnd = backend.frontEnd;
         this.options = options;
@@ -75,7 +81,8 @@ final class SessionOpening {
             asked = backend.servingMember();
             if (asked != null) {
                 request(asked);
-            } else {
+            } else if (startFailure.isDone() && startFailure.join() == null) {
+                // A failed start also halts the members, and has an exception of its own.
                 frontEnd.haltedMember().map(SessionOpening::halted).ifPresent(this::fail);
             }
         }

@@ -33,7 +33,7 @@ class SessionLimitTest {
                 frontEnd,
                 "test",
                 () -> new BackendView("test", false, List.of()),
-                CompletableFuture::new,
+                () -> CompletableFuture.completedFuture(null),
                 client -> {});
     }
 

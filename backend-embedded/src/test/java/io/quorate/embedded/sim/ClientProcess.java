@@ -89,7 +89,7 @@ public final class ClientProcess {
                 frontEnd,
                 "simulated",
                 () -> new BackendView("simulated", true, List.of()),
-                CompletableFuture::new,
+                () -> CompletableFuture.completedFuture(null),
                 client -> {});
     }
 

@@ -73,7 +73,7 @@ public final class VirtualClient {
                 frontEnd,
                 "virtual",
                 () -> new BackendView("virtual", true, List.of()),
-                CompletableFuture::new,
+                () -> CompletableFuture.completedFuture(null),
                 client -> {}));
         this.callbacks = eventLoops.open("callbacks of " + name);
     }
