@@ -120,6 +120,20 @@ final class PodsTest {
     }
 
     @Test
+    void promotedObserverStaysWhileItIsAway() throws Exception {
+        start(1, 2, 3, 4, 5);
+        pods.member(1).addMember(4, "", LIMIT);
+
+        // The removal of the observer shows that the timeout has passed for both.
+        pods.stop(4);
+        pods.stop(5);
+
+        awaitViews(view -> assertThat(view.members())
+                .extracting(BackendView.Member::name)
+                .containsExactly("member-1", "member-2", "member-3", "member-4"));
+    }
+
+    @Test
     void removalLastsUntilAnOperatorAddsTheObserver() throws Exception {
         start(1, 2, 3, 4);
         pods.member(1).removeMember(4, LIMIT);

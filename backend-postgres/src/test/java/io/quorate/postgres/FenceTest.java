@@ -104,6 +104,21 @@ final class FenceTest extends ServerTest {
     }
 
     @Test
+    void fenceHoldsWhileOrdinaryTriggersAreOff() throws Exception {
+        // Only a superuser may change this setting.
+        server.administer("create function public.as_replica() returns text language sql security definer"
+                + " return set_config('session_replication_role', 'replica', true)");
+        Lease lease = holder.lock("a").acquire();
+        Connection late = transaction();
+        execute(late, "select public.as_replica()");
+        fence.protect(late, lease);
+
+        evict(lease.guard().key());
+
+        assertIsRefused(late);
+    }
+
+    @Test
     void eachPartOfAMultiLockProtects() throws Exception {
         assertIsFenced(holder.multiLock(List.of("a", "b")).acquire());
     }

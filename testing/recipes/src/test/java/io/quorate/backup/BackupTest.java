@@ -40,6 +40,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups, restores and moves between namespaces of the model, in virtual time. */
 final class BackupTest extends RecipeContract {
@@ -219,6 +221,21 @@ final class BackupTest extends RecipeContract {
         assertThatThrownBy(
                         () -> admin("c").restore(file, at(NOW.plusSeconds(30)).build()))
                 .hasMessageContaining("clock");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"target", "target/below"})
+    void restoreContinuesAboveTheTokensOfItsTarget(String ahead) throws Exception {
+        Path file = backupOfOneKey();
+        // A copy has no note of the earlier restore beside it.
+        Path copy = Files.copy(
+                file, Files.createDirectory(directory.resolve("other")).resolve("copy"));
+        long far = Generation.revisionAt(NOW.plus(Duration.ofDays(365)));
+        admin(ahead).restore(file, at(NOW).tokensAbove(far).build());
+
+        admin("target").restore(copy, replacing().allow(Doubt.OTHER_DATA).build());
+
+        assertThat(client(ahead).lock("orders").acquire().token()).isGreaterThan(far);
     }
 
     @Test

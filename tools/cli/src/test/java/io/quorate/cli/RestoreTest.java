@@ -162,6 +162,34 @@ final class RestoreTest {
         return new ZooKeeper(uri.substring("zookeeper://".length()), 30_000, event -> {});
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"in process", "ZOOKEEPER"})
+    void entriesDeletedDuringABackupAreAllInItOrNone(String kind) throws Exception {
+        try (Quorate client =
+                Quorate.open(kind.equals("in process") ? "embedded:" : BACKENDS.create(Kind.valueOf(kind)))) {
+            for (int first = 0; first < ACCOUNTS; first += 100) {
+                Commit.Builder commit = Commit.builder();
+                IntStream.range(first, first + 100).forEach(i -> commit.create(account(i), Bytes.EMPTY));
+                client.commit(commit.build());
+            }
+            long all = client.admin().backup(directory.resolve("before")).entries();
+            // The backup has read some of these entries when they vanish, and others not yet.
+            Commit.Builder deletion = Commit.builder();
+            IntStream.range(0, 100).forEach(i -> deletion.delete(account(i * ACCOUNTS / 100)));
+            AtomicBoolean isDeleted = new AtomicBoolean();
+            BackupOptions options = BackupOptions.builder()
+                    .progress(progress -> {
+                        if (progress.done() > ACCOUNTS / 10 && !isDeleted.getAndSet(true)) {
+                            client.commitAsync(deletion.build()).join();
+                        }
+                    })
+                    .build();
+
+            assertThat(client.admin().backup(file(), options).entries()).isIn(all, all - 100);
+            assertThat(isDeleted).isTrue();
+        }
+    }
+
     /** Each commit adds to one account what it takes from another, and replaces one entry by another. */
     @ParameterizedTest
     @ValueSource(strings = {"in process", "EMBEDDED", "ZOOKEEPER", "POSTGRESQL"})
