@@ -5,6 +5,7 @@ import io.quorate.Commit;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.SessionId;
+import io.quorate.internal.OwnerNames;
 import io.quorate.lease.TicketNote;
 import io.quorate.spi.TicketName;
 import java.util.HashMap;
@@ -22,24 +23,21 @@ import java.util.regex.Pattern;
  * <p>Two tickets with the same owner name and different sessions may also belong to two living processes. So the
  * earlier ticket is not removed. Its party is asked for a sign of life, and no round begins with it before it has
  * answered or its session has ended. The label of a ticket contains hashes of the name and the session, so that a party
- * without a namesake reads no values.
+ * without a namesake reads no values. Default names are compared without the parts that a restart changes.
  */
 final class Namesakes {
 
     /** Another party adds this {@linkplain TicketNote field} to a ticket. Its party answers by removing the field. */
     private static final String ASKED = "asked";
 
-    /** The default owner name, which says nothing about the instance and is the same in many containers. */
-    private static final Pattern DEFAULT_NAME = Pattern.compile("pid-\\d+");
-
     private static final Pattern HASHES = Pattern.compile(".*n(\\p{XDigit}{5})(\\p{XDigit}{5})");
 
     private Namesakes() {}
 
-    /** Returns the end of the label of a client's tickets, at most 11 characters. */
+    /** Returns the end of the label of a client's tickets, 11 characters. */
     static String labelSuffix(Bytes ownerName, SessionId session) {
-        String name = ownerName.utf8();
-        return DEFAULT_NAME.matcher(name).matches() ? "" : "n" + hash(name.hashCode()) + hash(session.value());
+        String name = OwnerNames.withoutHostAndProcess(ownerName.utf8());
+        return "n" + hash(name.hashCode()) + hash(session.value());
     }
 
     private static String hash(long value) {
@@ -75,7 +73,8 @@ final class Namesakes {
         long lastSign = isAsked(earlier) ? earlier.createRevision() : earlier.modRevision();
         return later.createRevision() > lastSign
                 && !Objects.equals(later.owner(), earlier.owner())
-                && owner(later).equals(owner(earlier));
+                && OwnerNames.withoutHostAndProcess(owner(later))
+                        .equals(OwnerNames.withoutHostAndProcess(owner(earlier)));
     }
 
     private static String owner(Entry ticket) {

@@ -279,7 +279,9 @@ final class Party extends Recipe implements Arrival {
             end(new OutcomeUnknownException(
                     "the time for " + this + " is over, and the round may be broken: " + whyLate(), watchFailure));
         } else if (now != null && (isCurrent(now, mine) || hasOutlivedSessionOf(mine))) {
-            timeout.backendHasAnswered();
+            if (!lacksOnlySignsOfLife(now, mine)) {
+                timeout.backendHasAnswered();
+            }
             if (stage == Stage.ENTERING) {
                 enter(now, mine);
             } else {
@@ -389,12 +391,24 @@ final class Party extends Recipe implements Arrival {
                         + " for this client; use the same number everywhere")));
             }
         } else {
-            List<Key> line = now.tickets().stream().map(Entry::key).toList();
-            List<Key> all = now.round().next(line, mine.key(), parties);
+            List<Key> all = roundToOpen(now, mine);
             if (!all.isEmpty() && areAlive(now.tickets().subList(0, parties), now)) {
                 commit(forAll(all, Commit.builder().update(queue, Round.of(all).format())));
             }
         }
+    }
+
+    /** Returns the tickets of the round that this party completes; empty if it completes none. */
+    private List<Key> roundToOpen(BarrierState now, Ticket mine) {
+        return now.round().next(now.tickets().stream().map(Entry::key).toList(), mine.key(), parties);
+    }
+
+    /** Returns whether all have arrived, but some must still answer. A short timeout does not limit that round trip. */
+    private boolean lacksOnlySignsOfLife(BarrierState now, Ticket mine) {
+        return stage == Stage.ENTERING
+                && !roundToOpen(now, mine).isEmpty()
+                && !Namesakes.doubtful(now.tickets().subList(0, parties), now.tickets())
+                        .isEmpty();
     }
 
     /** Returns whether none of some parties may have restarted. Otherwise asks them for a sign of life. */

@@ -5,6 +5,7 @@ import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.SessionId;
 import io.quorate.internal.Durations;
+import io.quorate.internal.OwnerNames;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.WatchBatch;
 import java.util.ArrayList;
@@ -47,12 +48,16 @@ final class BreakerEntries {
     private long stateSeenNanos;
     private long overrideSeenNanos;
 
-    /** A window and its entry. */
-    private record StoredWindow(PublishedWindow window, Entry entry) {
+    /** A window, its entry, and the part of its owner name that survives a restart. */
+    private record StoredWindow(PublishedWindow window, Entry entry, String name) {
+
+        StoredWindow(PublishedWindow window, Entry entry) {
+            this(window, entry, OwnerNames.withoutProcess(window.instance()));
+        }
 
         /** Returns whether a window with the same owner name was created after the last write of this one. */
         boolean seemsReplaced(Map<String, Long> newestByName) {
-            return newestByName.getOrDefault(window.instance(), 0L) > entry.modRevision();
+            return newestByName.getOrDefault(name, 0L) > entry.modRevision();
         }
     }
 
@@ -288,7 +293,7 @@ final class BreakerEntries {
     private Map<String, Long> newestByName() {
         Map<String, Long> newest = new HashMap<>();
         for (StoredWindow stored : windows.values()) {
-            newest.merge(stored.window().instance(), stored.entry().createRevision(), Math::max);
+            newest.merge(stored.name(), stored.entry().createRevision(), Math::max);
         }
         return newest;
     }

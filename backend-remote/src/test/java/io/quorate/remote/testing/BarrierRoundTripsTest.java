@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Counts the frames of the last of three parties that enter a barrier and leave it, and compares them with Curator's
- * double barrier in the same run. Each counts its second round.
+ * double barrier in the same run. Each counts its second round. The clients have different owner names, so that none is
+ * asked for a sign of life.
  */
 @Gate
 class BarrierRoundTripsTest {
@@ -45,7 +46,7 @@ class BarrierRoundTripsTest {
         Round theirs;
         try (ZooKeeperServers servers = ZooKeeperServers.standalone();
                 ZooKeeperProxy proxy = ZooKeeperProxy.start(servers.leaderAddress());
-                Quorate others = openQuorate(servers.connectString());
+                Quorate others = Quorate.builder().ownerName("others").open("zookeeper://" + servers.connectString());
                 Quorate client = openQuorate(proxy.connectString())) {
             ours(proxy, others, client);
             ours = ours(proxy, others, client);

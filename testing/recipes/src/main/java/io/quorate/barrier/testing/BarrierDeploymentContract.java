@@ -32,7 +32,7 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
         List<Quorate> clients = List.of(open("ana"), open("ben"), open("cleo"));
         List<CompletableFuture<Arrival>> entering = new ArrayList<>();
 
-        whileTheOldSessionOfAnaLives(() -> clients.forEach(client -> entering.add(arrive(client, 3))));
+        whileTheOldSessionLives("ana", () -> clients.forEach(client -> entering.add(arrive(client, 3))));
 
         leaveTogether(entering);
     }
@@ -42,7 +42,7 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
         Quorate ana = open("ana");
         List<CompletableFuture<Arrival>> entering = new ArrayList<>();
 
-        whileTheOldSessionOfAnaLives(() -> {
+        whileTheOldSessionLives("ana", () -> {
             entering.add(arrive(ana, 1));
             fixture().virtualTime().ifPresent(time -> time.advance(Duration.ofMillis(200)));
         });
@@ -51,9 +51,9 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
     }
 
     /** Kills a process that waits for 3 parties, runs an action, and then ends the session of that process. */
-    private void whileTheOldSessionOfAnaLives(Runnable action) {
+    private void whileTheOldSessionLives(String owner, Runnable action) {
         fixture().require(FaultKind.HANG, FaultKind.EXPIRE);
-        Quorate old = open("ana");
+        Quorate old = open(owner);
         Session killed = session(old);
         CompletableFuture<Arrival> waiting = arrive(old, 3);
         fixture().hang(killed);
@@ -70,6 +70,16 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
                 DistributedBarrier.of(client, NAME, parties).enterAsync(LONG);
         eventually(() -> arrival.isDone() || !known.containsAll(children(client, QUEUE)), "the party has arrived");
         return arrival;
+    }
+
+    @Test
+    void partyThatRestartsOnAnotherHostCountsOnce() {
+        List<Quorate> clients = List.of(open("shop@pod-b:1"), open("ben"), open("cleo"));
+        List<CompletableFuture<Arrival>> entering = new ArrayList<>();
+
+        whileTheOldSessionLives("shop@pod-a:1", () -> clients.forEach(client -> entering.add(arrive(client, 3))));
+
+        leaveTogether(entering);
     }
 
     @Test
