@@ -1,6 +1,7 @@
 package io.quorate;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A lease or a leadership is no longer proven. Another client may hold it now, so stop the work that needs it. Writes
@@ -33,7 +34,8 @@ public final class OwnershipLostException extends QuorateException {
             String what, long token, Duration remaining, Duration atLeast) {
         return new OwnershipLostException(
                 what + " (token " + token + ") is proven for another " + remaining.toMillis() + " ms only, not for "
-                        + atLeast.toMillis() + " ms; wait for a renewal, or begin nothing that takes longer",
+                        + TimeUnit.MILLISECONDS.convert(atLeast)
+                        + " ms; wait for a renewal, or begin nothing that takes longer",
                 token);
     }
 

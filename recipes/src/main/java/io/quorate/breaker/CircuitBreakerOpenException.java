@@ -2,6 +2,7 @@ package io.quorate.breaker;
 
 import io.quorate.QuorateException;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,7 @@ public final class CircuitBreakerOpenException extends QuorateException {
                 "circuit breaker '" + name + "' is " + state
                         + (reason == null ? " (" : ", forced by an override: " + reason + " (")
                         + "decided by " + authority + ", epoch " + epoch + "); the call was not made, try again in "
-                        + retryAfter.toMillis() + " ms",
+                        + TimeUnit.MILLISECONDS.convert(retryAfter) + " ms",
                 null);
         this.state = state;
         this.authority = authority;

@@ -51,7 +51,7 @@ final class Await {
     }
 
     private static Duration left(Duration limit, SessionSource sessions, long begun) {
-        return limit.minusNanos(sessions.ticker().nanos() - begun);
+        return countable(limit).minusNanos(sessions.ticker().nanos() - begun);
     }
 
     /** Returns the time as far as a wait can count it: neither negative nor longer than {@link #FOREVER}. */

@@ -13,10 +13,15 @@ public final class Durations {
     /** A century: longer than any process runs, and short enough to be added to a time in nanoseconds. */
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
+    private static final Duration MOST_NEGATIVE = LONGEST.negated();
+
     private Durations() {}
 
-    /** Returns a duration, or a century if it is longer. */
+    /** Returns a duration, or a century with the same sign if it is longer. */
     public static Duration capped(Duration duration) {
+        if (duration.compareTo(MOST_NEGATIVE) < 0) {
+            return MOST_NEGATIVE;
+        }
         return duration.compareTo(LONGEST) > 0 ? LONGEST : duration;
     }
 

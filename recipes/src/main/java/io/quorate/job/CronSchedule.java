@@ -51,6 +51,7 @@ final class CronSchedule implements Schedule {
 
     @Override
     public Optional<Instant> next(Instant after) {
+        InstantRange.require(after);
         ZoneRules rules = zone.getRules();
         // Due times are whole seconds; from here on, the search includes its beginning.
         long from = after.getEpochSecond() + 1;

@@ -29,6 +29,7 @@ record FixedInterval(Duration interval) implements Schedule {
 
     @Override
     public Optional<Instant> next(Instant after) {
+        InstantRange.require(after);
         long millis = interval.toMillis();
         return Optional.of(Instant.ofEpochMilli((Math.floorDiv(after.toEpochMilli(), millis) + 1) * millis));
     }

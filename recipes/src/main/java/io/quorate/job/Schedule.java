@@ -26,6 +26,7 @@ public interface Schedule {
      * Returns the first due time after an instant.
      *
      * @return later than the instant; empty if there is none
+     * @throws IllegalArgumentException if a built-in schedule gets an instant beyond the years ±100,000,000
      */
     Optional<Instant> next(Instant after);
 

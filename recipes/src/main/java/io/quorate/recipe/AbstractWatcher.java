@@ -9,6 +9,7 @@ import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
@@ -179,7 +180,8 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
                     // States may arrive faster than the condition runs, so that no wait ever times out.
                     throw timeout.get();
                 }
-                Duration left = atMost.minusNanos(context().ticker().nanos() - begun);
+                Duration left =
+                        Durations.capped(atMost).minusNanos(context().ticker().nanos() - begun);
                 isLastRound = left.compareTo(Duration.ZERO) <= 0;
                 context().await(left, () -> change, timeout);
             } finally {

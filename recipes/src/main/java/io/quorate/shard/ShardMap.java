@@ -53,8 +53,12 @@ public record ShardMap(long revision, List<Optional<Contender>> owners) {
      * shards. This never changes, and programs in other languages can compute it.
      *
      * @param shards the number of shards; positive
+     * @throws IllegalArgumentException if the number of shards is not positive
      */
     public static int shardOf(String key, int shards) {
+        if (shards < 1) {
+            throw new IllegalArgumentException("the number of shards must be positive, but is " + shards);
+        }
         CRC32 checksum = new CRC32();
         checksum.update(key.getBytes(StandardCharsets.UTF_8));
         return (int) (checksum.getValue() % shards);

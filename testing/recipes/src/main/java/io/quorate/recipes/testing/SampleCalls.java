@@ -83,7 +83,7 @@ final class SampleCalls {
         return Stream.of(method.getParameterTypes()).map(this::sample).toArray();
     }
 
-    private Object sample(Class<?> type) {
+    Object sample(Class<?> type) {
         if (type.isPrimitive()) {
             return type == boolean.class ? (Object) true : (Object) 1;
         }
