@@ -13,6 +13,7 @@ import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
 import io.quorate.recipe.CachingWatcher;
+import io.quorate.recipe.CallSession;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
@@ -82,13 +83,15 @@ final class EntryLatch implements DistributedCountDownLatch {
     }
 
     private CompletableFuture<Void> committing(Commit counting) {
-        return context.call(session -> session.commit(counting)).handle((done, failure) -> {
-            QuorateException cause = failure == null ? null : Failures.of(failure);
-            if (cause == null || Reason.KEY_EXISTS.isReasonOf(cause)) {
-                return null;
-            }
-            throw cause;
-        });
+        return CallSession.run(
+                context,
+                session -> session.commit(counting).handle((done, failure) -> {
+                    QuorateException cause = failure == null ? null : Failures.of(failure);
+                    if (cause == null || Reason.KEY_EXISTS.isReasonOf(cause)) {
+                        return null;
+                    }
+                    throw cause;
+                }));
     }
 
     // ---- waiting
@@ -191,8 +194,8 @@ final class EntryLatch implements DistributedCountDownLatch {
     }
 
     private CompletableFuture<Void> resetting() {
-        return context.call(
-                session -> reset(session, 0).thenCompose(done -> RecipeKeys.removeEmptyAbove(session, root)));
+        return CallSession.run(
+                context, session -> reset(session, 0).thenCompose(done -> RecipeKeys.removeEmptyAbove(session, root)));
     }
 
     /**

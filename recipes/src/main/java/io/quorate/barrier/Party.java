@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Commit;
+import io.quorate.CommitResult;
 import io.quorate.Entry;
 import io.quorate.Guard;
 import io.quorate.Key;
@@ -69,6 +70,7 @@ final class Party extends Recipe implements Arrival {
 
     private final CompletableFuture<Arrival> entered = new CompletableFuture<>();
     private final CompletableFuture<Boolean> left = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private final Listeners<QuorateException> broken = newListeners();
 
     /** Whether the round has ended before this party was closed. Then {@link #leave} reports its outcome. */
@@ -325,7 +327,7 @@ final class Party extends Recipe implements Arrival {
         }
         Commit opening =
                 forAll(all, Commit.builder().update(latest.get(), Round.of(all).format()));
-        then(context().call(on -> on.commit(opening)), done -> opened(done.revision()), refused -> watch());
+        then(send(opening), done -> opened(done.revision()), refused -> watch());
     }
 
     /**
@@ -476,16 +478,22 @@ final class Party extends Recipe implements Arrival {
     private void commit(Commit step) {
         long before = batches;
         isCommitting = true;
-        context()
-                .call(on -> on.commit(step))
+        send(step)
                 .whenComplete((done, failure) -> serialExecutor().execute(() -> {
                     isCommitting = false;
                     if (batches > before) {
                         act();
-                    } else if (failure != null) {
+                    } else if (failure != null && stage != Stage.OVER) {
                         retry.set(backoff.next(), this::act);
                     }
                 }));
+    }
+
+    /** Sends a commit, unless this party ends while the commit waits for a connection. */
+    private CompletableFuture<CommitResult> send(Commit commit) {
+        CompletableFuture<CommitResult> sent = context().call(on -> on.commit(commit));
+        ended.thenRun(() -> sent.cancel(false));
+        return sent;
     }
 
     // ---- the end
@@ -523,6 +531,7 @@ final class Party extends Recipe implements Arrival {
         }
         stage = Stage.OVER;
         hasOutcome = !isClosed();
+        ended.complete(true);
         timeout.cancel();
         quietWait.close();
         watch.close();

@@ -11,6 +11,7 @@ import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.AuditedAction;
+import io.quorate.recipe.CallSession;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
@@ -104,12 +105,14 @@ public final class AdminRequests {
         Commit removal = Commit.builder().delete(ticket).build();
         return change(
                 "evicting " + owner,
-                () -> context.call(session -> action.commit(session, removal)
-                        .thenApply(result -> true)
-                        .exceptionallyCompose(
-                                failure -> CommitFailedException.Reason.NO_SUCH_KEY.isReasonOf(Failures.cause(failure))
-                                        ? CompletableFuture.completedFuture(false)
-                                        : CompletableFuture.failedFuture(failure))));
+                () -> CallSession.run(
+                        context,
+                        session -> action.commit(session, removal)
+                                .thenApply(result -> true)
+                                .exceptionallyCompose(failure ->
+                                        CommitFailedException.Reason.NO_SUCH_KEY.isReasonOf(Failures.cause(failure))
+                                                ? CompletableFuture.completedFuture(false)
+                                                : CompletableFuture.failedFuture(failure))));
     }
 
     /** Ends the session of any client. */

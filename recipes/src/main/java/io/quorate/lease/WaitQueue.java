@@ -12,6 +12,7 @@ import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.CachingWatcher;
+import io.quorate.recipe.CallSession;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
@@ -259,8 +260,10 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
         AuditedAction action = context.auditLog()
                 .routineAction("ask to release", queue().toString())
                 .because(reason);
-        return context.call(session -> new RevocationSender(session, queue(), action, () -> list(session))
-                .send(context.sessionOptions().ownerName(), reason));
+        return CallSession.run(
+                context,
+                session -> new RevocationSender(session, queue(), action, () -> list(session))
+                        .send(context.sessionOptions().ownerName(), reason));
     }
 
     private static void checkReason(String reason) {

@@ -17,6 +17,7 @@ import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.ForwardingLease;
 import io.quorate.lease.Lease;
 import io.quorate.queue.internal.StoredTask;
+import io.quorate.recipe.CallSession;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.Listeners;
 import io.quorate.recipe.RecipeContext;
@@ -245,7 +246,11 @@ final class HeldTask extends ForwardingLease implements TaskLease {
         }
         List<Guard> all = new ArrayList<>(guards);
         all.add(ticket.guard());
-        return store.remove(ticket.session(), task, all, changes).handle((result, failure) -> {
+        return CallSession.run(ticket.session(), session -> remove(session, all, changes));
+    }
+
+    private CompletableFuture<CommitResult> remove(Session session, List<Guard> guards, List<Op> changes) {
+        return store.remove(session, task, guards, changes).handle((result, failure) -> {
             if (failure != null) {
                 throw explained(Failures.of(failure));
             }

@@ -15,6 +15,7 @@ import io.quorate.TooLargeException;
 import io.quorate.lease.TicketNote;
 import io.quorate.queue.internal.StoredTask;
 import io.quorate.recipe.AuditedAction;
+import io.quorate.recipe.CallSession;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
@@ -85,7 +86,7 @@ final class TaskStore {
             throw new TooLargeException(
                     "bytes in a task of queue '" + name + "'", TaskQueue.MAX_PAYLOAD_BYTES, payload.size());
         }
-        return context.call(session -> new Putting(session, payload, settings).attempt(ATTEMPTS));
+        return CallSession.run(context, session -> new Putting(session, payload, settings).attempt(ATTEMPTS));
     }
 
     /** The search for a slot on one session. */
@@ -304,17 +305,23 @@ final class TaskStore {
 
     private CompletableFuture<Boolean> change(TaskQueue.Task seen, Change change) {
         Key key = seen.key();
-        return context.call(session -> session.get(key, Read.SYNCED).thenCompose(entry -> {
-            Optional<StoredTask> task = entry.flatMap(StoredTask::read);
-            if (task.isEmpty() || !key.startsWith(keys.tasks())) {
-                return CompletableFuture.completedFuture(false);
-            }
-            return change.begin(session, task.get()).thenApply(done -> true).exceptionallyCompose(failure -> {
-                boolean changed = Failures.of(failure) instanceof CommitFailedException refused
-                        && refused.key().equals(key);
-                return changed ? CompletableFuture.completedFuture(false) : CompletableFuture.failedFuture(failure);
-            });
-        }));
+        return CallSession.run(
+                context,
+                session -> session.get(key, Read.SYNCED).thenCompose(entry -> {
+                    Optional<StoredTask> task = entry.flatMap(StoredTask::read);
+                    if (task.isEmpty() || !key.startsWith(keys.tasks())) {
+                        return CompletableFuture.completedFuture(false);
+                    }
+                    return change.begin(session, task.get())
+                            .thenApply(done -> true)
+                            .exceptionallyCompose(failure -> {
+                                boolean changed = Failures.of(failure) instanceof CommitFailedException refused
+                                        && refused.key().equals(key);
+                                return changed
+                                        ? CompletableFuture.completedFuture(false)
+                                        : CompletableFuture.failedFuture(failure);
+                            });
+                }));
     }
 
     // ---- reading
