@@ -224,7 +224,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: supervisor
-          image: docker.io/alpine/kubectl:1.34.1 # any image with sh, timeout and kubectl
+          image: alpine/kubectl:1.34.1 # any image with sh, timeout and kubectl
           env:
             - {name: NAME, value: shop}
             - {name: HOME, value: /tmp}

@@ -47,4 +47,4 @@ tolerations: []
 
 supervisor:
   # Any image with sh, timeout and kubectl.
-  image: docker.io/alpine/kubectl:1.34.1
+  image: alpine/kubectl:1.34.1

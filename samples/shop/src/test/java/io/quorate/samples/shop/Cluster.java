@@ -51,7 +51,7 @@ final class Cluster implements AutoCloseable {
         shell.run(
                 "mkdir pods dns; cp \"$1\"/{samples/kubernetes/*.yaml,tools/monitoring/alerts.yaml} .",
                 Path.of("../..").toAbsolutePath());
-        images.put("docker.io/alpine/kubectl:1.34.1", new Image(shell).withKubectl());
+        images.put("alpine/kubectl:1.34.1", new Image(shell).withKubectl());
         images.put("eclipse-temurin:17-jre", new Image(shell));
         this.controlPlane = shell.start(Path.of("logs/start.log"), "start-control-plane");
         eventually(() -> api.list(KubernetesApi.CERTIFICATES));
