@@ -161,7 +161,7 @@ final class Peers {
         long now = ticker.nanos();
         reviewMissing(now, afterVanishing);
         reviewEjected(now);
-        selection = new Selection(preferred());
+        selection = select();
         LongStream.concat(
                         listed().filter(Peer::isEjected).mapToLong(peer -> peer.ejectedNanos(now)),
                         listed().filter(Peer::isMissing).mapToLong(peer -> KEPT.toNanos() - peer.keptNanos(now)))
@@ -221,19 +221,19 @@ final class Peers {
         return all.values().stream().filter(peer -> isRegistered(peer) || (peer.isMissing() && keepsMissing));
     }
 
-    /**
-     * Returns the instances to call: those that are not ejected, and of the own zone unless most of that is ejected.
-     */
-    private List<Peer> preferred() {
+    /** Returns the instances to call: those that are not ejected. Prefers the own zone unless most of it is ejected. */
+    private Selection select() {
         List<Peer> near = listed().filter(peer ->
                         settings.zone().isPresent() && peer.instance().zone().equals(settings.zone()))
                 .toList();
         List<Peer> healthyNear = healthy(near.stream());
         if (!near.isEmpty() && 2 * healthyNear.size() >= near.size()) {
-            return healthyNear;
+            return new Selection(
+                    healthyNear,
+                    healthy(listed().filter(peer -> !peer.instance().zone().equals(settings.zone()))));
         }
         List<Peer> healthy = healthy(listed());
-        return healthy.isEmpty() ? listed().toList() : healthy;
+        return new Selection(healthy.isEmpty() ? listed().toList() : healthy);
     }
 
     private static List<Peer> healthy(Stream<Peer> peers) {

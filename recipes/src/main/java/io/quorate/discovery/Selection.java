@@ -3,18 +3,29 @@ package io.quorate.discovery;
 import io.quorate.internal.StripedRandom;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The instances that share the calls at the moment, by their weights. Immutable. */
 final class Selection {
 
     static final Selection NONE = new Selection(List.of());
 
+    /** How many more calls in flight a preferred instance takes than one in another zone. */
+    private static final int ZONE_PREFERENCE = 16;
+
     private final Peer[] peers;
+    private final @Nullable Selection otherZones;
 
     /** For each instance the sum of the weights up to and including its own. */
     private final int[] sums;
 
     Selection(List<Peer> peers) {
+        this(peers, List.of());
+    }
+
+    /** Creates a selection that uses the instances of other zones only while the preferred ones are much busier. */
+    Selection(List<Peer> peers, List<Peer> otherZones) {
+        this.otherZones = otherZones.isEmpty() ? null : new Selection(otherZones);
         this.peers = peers.toArray(Peer[]::new);
         this.sums = new int[this.peers.length];
         int sum = 0;
@@ -28,13 +39,25 @@ final class Selection {
         return peers.length == 0;
     }
 
+    /** Returns the instance for the next call. Calls that hang eject no instance, so only the load shows them. */
+    Peer choose(long random) {
+        int near = lessBusyOfTwo(random);
+        long excess = (long) peers[near].calls() - ZONE_PREFERENCE;
+        if (otherZones == null || excess < 0) {
+            return peers[near];
+        }
+        int far = otherZones.lessBusyOfTwo(StripedRandom.mixed(random));
+        Peer other = otherZones.peers[far];
+        return (long) other.calls() * weight(near) <= excess * otherZones.weight(far) ? other : peers[near];
+    }
+
     /**
-     * Returns the instance for the next call: the first of two that are drawn by their weights, unless the second one
-     * has no more to do for its weight even with this call.
+     * Returns the index of the first of two instances that are drawn by their weights, unless the second one has no
+     * more to do for its weight even with this call.
      *
      * @param random a random number, each half of which draws one instance
      */
-    Peer choose(long random) {
+    private int lessBusyOfTwo(long random) {
         int first = drawn((int) random);
         int second = drawn((int) (random >>> Integer.SIZE));
         if (second == first) {
@@ -42,7 +65,7 @@ final class Selection {
         }
         long loadOfFirst = (long) peers[first].calls() * weight(second);
         long loadOfSecond = (peers[second].calls() + 1L) * weight(first);
-        return peers[loadOfSecond <= loadOfFirst ? second : first];
+        return loadOfSecond <= loadOfFirst ? second : first;
     }
 
     private int drawn(int random) {

@@ -166,8 +166,9 @@ public interface ServiceBalancer extends Watcher<ServiceSnapshot> {
         }
 
         /**
-         * Sets the zone of this client; 1 to 64 printable characters. Calls go to instances in this zone; to others
-         * only if it has none, or more than half of them are ejected. By default calls go to all instances.
+         * Sets the zone of this client; 1 to 64 printable characters. Calls go to instances in this zone; to others if
+         * it has none, or more than half of them are ejected. A call without a key also leaves the zone if its instance
+         * has 16 more calls of this client in flight than one elsewhere. By default calls go to all instances.
          */
         public Builder zone(String zone) {
             this.zone = Optional.of(ServiceSnapshot.Instance.checkZone(zone));

@@ -109,6 +109,35 @@ abstract class BalancerContract extends RecipeContract {
     }
 
     @Test
+    void callsLeaveTheZoneWhileItsOnlyInstanceHangs() {
+        Quorate client = open("a");
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).zone("b").start(client);
+        registration(1, BRIEF).zone("b").start(client);
+        Session others = crashable(2, 3, 4, 5, 6, 7, 8, 9, 10);
+        eventually(() -> payments.view().size() == 10, "all are listed");
+        List<Pick> hanging = new ArrayList<>();
+
+        for (int i = 0; i < 500; i++) {
+            Pick pick = payments.pick();
+            if (pick.endpoint().port() == 1) {
+                hanging.add(pick);
+            } else {
+                pick.close();
+            }
+        }
+
+        assertThat(hanging.size()).isEqualTo(16);
+        assertThat(instancesOfKeys(payments).values()).as("keys do not move").containsOnly(1);
+        while (hanging.size() < 500) {
+            hanging.add(payments.pick());
+        }
+        assertThat(payments.view()).as("all hang").allMatch(view -> view.calls() > 25 && view.calls() < 80);
+        hanging.forEach(Pick::close);
+        assertThat(picked(payments, 50)).containsOnlyKeys(1);
+        await(others.closeAsync());
+    }
+
+    @Test
     void keyMovesOnlyIfItsInstanceLeaves() {
         Quorate client = open("caller");
         ServiceBalancer payments = ServiceBalancer.builder(NAME).start(client);
