@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -56,21 +57,55 @@ final class GuardedProcess {
         builder.environment().put("QUORATE_TOKEN", Long.toString(lease.token()));
         signals.beginQueueing();
         try (Watchdog watchdog = Watchdog.start(tree)) {
-            Process process = tree.start(builder);
+            Optional<Process> started = start(builder, watchdog);
+            if (started.isEmpty()) {
+                report("the lock is lost; the command has not started");
+                return QuorateCommand.LOST;
+            }
+            Process process = started.get();
             update(watchdog, tree.running());
             awaitCommand(process, signals, watchdog);
-            if (process.exitValue() == KILLED && !lease.isHeld()) {
-                markLost("the lock is lost; the command was killed");
-            }
+            checkHeldAfter(process);
             awaitBackground(gotTerm || process.exitValue() > Signals.STATUS_BASE, signals, watchdog);
+            checkHeldAfter(process);
             return isLost ? QuorateCommand.LOST : process.exitValue();
         } catch (IOException e) {
-            report(String.valueOf(e.getMessage()));
+            // The outer message names the watchdog's link as the directory.
+            report("cannot run " + command.get(0) + ": "
+                    + Objects.requireNonNullElse(e.getCause(), e).getMessage());
             return QuorateCommand.NOT_FOUND;
         } catch (InterruptedException | RuntimeException e) {
             // The caller releases the lease next.
             tree.scan().forEach(ProcessHandle::destroyForcibly);
             throw e;
+        }
+    }
+
+    /** Starts the command, unless the lease has expired. The watchdog gets its timeout first. */
+    private Optional<Process> start(ProcessBuilder command, Watchdog watchdog) throws IOException {
+        update(watchdog, List.of());
+        watchdog.guardStart(command);
+        if (lease.remaining().compareTo(KILL_MARGIN) < 0) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(tree.start(command));
+        } catch (IOException e) {
+            if (watchdog.preventsStart()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** After a freeze, this process cannot know whether the command ended before the lease did. */
+    private void checkHeldAfter(Process process) {
+        if (!lease.isHeld()) {
+            markLost(
+                    process.exitValue() == KILLED
+                            ? "the lock is lost; the command was killed"
+                            : "the lock is lost; the command ended with status " + process.exitValue()
+                                    + ", possibly after the loss");
         }
     }
 

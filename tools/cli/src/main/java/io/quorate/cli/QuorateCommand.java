@@ -73,7 +73,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         })
 public final class QuorateCommand implements Runnable {
 
-    /** The exit status if the lock was lost, or was about to be, and the command was stopped for that reason. */
+    /** The exit status if the lock was lost, or was about to be, before the command was seen to end. */
     static final int LOST = 123;
 
     /** The exit status if the lock was not free in time. */

@@ -6,8 +6,11 @@ import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -31,17 +34,20 @@ final class Watchdog implements AutoCloseable {
             seconds= pids=
             while line=$(next); do
               [ "$line" = done ] && exit
-              seconds=${line%% *} pids=${line#* }
+              seconds=${line%% *} pids=${line#"$seconds"}
             done
+            # The shell ends at once, so that no command starts after the search.
             for round in 1 2 3 4 5; do
               kill -s KILL $pids $(grep -l "$0=" /proc/[0-9]*/environ | cut -d / -f 3)
               pids=
-            done
+            done &
             """;
 
     private final PrintStream pipe;
+    private final Optional<Path> directory;
 
-    private Watchdog(OutputStream pipe) {
+    private Watchdog(OutputStream pipe, Optional<Path> directory) {
+        this.directory = directory;
         this.pipe = new PrintStream(pipe, true, StandardCharsets.US_ASCII);
     }
 
@@ -50,16 +56,42 @@ final class Watchdog implements AutoCloseable {
         List<String> detached = List.of("setsid", "sh", "-c", SCRIPT, tree.marker());
         for (List<String> command : List.of(detached, detached.subList(1, detached.size()))) {
             try {
-                return new Watchdog(new ProcessBuilder(command)
+                Process shell = new ProcessBuilder(command)
                         .redirectOutput(Redirect.DISCARD)
                         .redirectError(Redirect.DISCARD)
-                        .start()
-                        .getOutputStream());
+                        .start();
+                return new Watchdog(shell.getOutputStream(), directoryOf(shell));
             } catch (IOException e) {
                 // This system lacks the program.
             }
         }
-        return new Watchdog(OutputStream.nullOutputStream());
+        return new Watchdog(OutputStream.nullOutputStream(), Optional.empty());
+    }
+
+    private static Optional<Path> directoryOf(Process shell) {
+        Path link = Path.of("/proc", Long.toString(shell.pid()), "cwd");
+        try {
+            return Files.isExecutable(link) && Files.isSameFile(link, Path.of("."))
+                    ? Optional.of(link)
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Makes the start of a command fail once the timeout has passed. Has an effect on Linux only.
+     *
+     * <p>This process may freeze after any check of its own. So the new process enters the working directory through a
+     * link that disappears with the shell.
+     */
+    void guardStart(ProcessBuilder command) {
+        directory.ifPresent(link -> command.directory(link.toFile()));
+    }
+
+    /** Returns whether a guarded start fails because the shell has ended. */
+    boolean preventsStart() {
+        return directory.filter(link -> !Files.exists(link)).isPresent();
     }
 
     /** Replaces the list of processes to kill, and the positive time after which they are killed. */

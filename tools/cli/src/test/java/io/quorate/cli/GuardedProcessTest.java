@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,9 @@ final class GuardedProcessTest {
     private static final class ProvenLease implements Lease {
 
         volatile Duration remaining = Duration.ofMinutes(1);
+
+        /** Runs after the remaining time was read. A test blocks here to freeze the caller. */
+        Runnable afterReading = () -> {};
 
         @Override
         public long token() {
@@ -67,7 +71,9 @@ final class GuardedProcessTest {
 
         @Override
         public Duration remaining() {
-            return remaining;
+            Duration read = remaining;
+            afterReading.run();
+            return read;
         }
 
         @Override
@@ -169,6 +175,79 @@ final class GuardedProcessTest {
 
         assertThat(noted("child")).isEmpty();
         assertThat(messages.toString()).contains("the lock is lost");
+    }
+
+    @Test
+    void commandDoesNotStartAfterTheLeaseWasLost() throws Exception {
+        lease.remaining = Duration.ZERO;
+
+        assertCommandDoesNotStart();
+    }
+
+    @Test
+    void commandDoesNotStartAfterAFreezeAtTheLastCheck() throws Exception {
+        lease.remaining = Duration.ofMillis(600);
+        AtomicInteger readings = new AtomicInteger();
+        lease.afterReading = () -> {
+            // The first reading sets the watchdog's timeout.
+            if (readings.incrementAndGet() == 2) {
+                freezeWhileChildRuns("QUORATE_RUN_");
+            }
+        };
+
+        assertCommandDoesNotStart();
+    }
+
+    private void assertCommandDoesNotStart() throws InterruptedException {
+        assertThat(run("touch", directory.resolve("ran").toString())).isEqualTo(QuorateCommand.LOST);
+        assertThat(directory.resolve("ran")).doesNotExist();
+        assertThat(messages.toString()).contains("the command has not started");
+    }
+
+    @Test
+    void commandIsKilledDuringAFreezeRightAfterItsStart() throws Exception {
+        lease.remaining = Duration.ofSeconds(1);
+        lease.afterReading = () -> freezeWhileChildRuns(directory.toString());
+
+        assertThat(run("sh", "-c", "sleep 20 && echo >$0/end", directory.toString()))
+                .isEqualTo(QuorateCommand.LOST);
+
+        assertThat(directory.resolve("end")).doesNotExist();
+    }
+
+    @Test
+    void commandThatEndsUnseenAfterTheLossIsNoSuccess() throws Exception {
+        lease.afterReading = () -> {
+            if (hasChild(directory.toString())) {
+                lease.remaining = Duration.ZERO;
+                assertThat(directory.resolve("go").toFile().mkdir()).isTrue();
+                freezeWhileChildRuns(directory.toString());
+            }
+        };
+
+        assertThat(run("sh", "-c", "until [ -e $0/go ]; do sleep 0.02; done", directory.toString()))
+                .isEqualTo(QuorateCommand.LOST);
+    }
+
+    @Test
+    void commandRunsInTheWorkingDirectory() throws Exception {
+        assertThat(run("sh", "-c", "pwd -P >$0/out", directory.toString())).isZero();
+
+        assertThat(directory.resolve("out")).hasContent(Path.of("").toRealPath().toString());
+    }
+
+    /** If a child process has the argument, blocks until it has ended, and lets the lease expire. */
+    private void freezeWhileChildRuns(String argument) {
+        if (hasChild(argument)) {
+            await().atMost(WAIT_LIMIT).until(() -> !hasChild(argument));
+            lease.remaining = Duration.ZERO;
+        }
+    }
+
+    private static boolean hasChild(String argument) {
+        return ProcessHandle.current()
+                .children()
+                .anyMatch(child -> child.info().commandLine().orElse("").contains(argument));
     }
 
     /** The subshell ends at once, so that the process is no descendant of the command. */
