@@ -12,6 +12,7 @@ import io.quorate.config.ConfigPublisher.Status;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.InvalidConfigException;
+import io.quorate.internal.Printable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -99,7 +100,9 @@ final class ConfigCommand implements Runnable {
     @Command(description = "Prints the configuration, or the value of one key as it is.")
     int get(
             @Parameters(paramLabel = "NAME", description = NAME) String name,
-            @Parameters(arity = "0..1", paramLabel = "KEY", description = "One key.") @Nullable String key)
+            @Parameters(arity = "0..1", paramLabel = "KEY", description = "One key.") @Nullable String key,
+            @Option(names = "--raw", description = "Prints the key's value even with control or invisible characters.")
+                    boolean raw)
             throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             Content content = published(quorate, quorate.configPublisher(name));
@@ -113,6 +116,10 @@ final class ConfigCommand implements Runnable {
                         content.revision(),
                         ConfigEntries.ofText(
                                 value.map(text -> Map.of(key, text)).orElse(Map.of())));
+            } else if (!raw && !Printable.isPrintable(value.orElse("").replaceAll("\t|\r?\n", ""))) {
+                // Escapes would give a script a wrong value.
+                throw new IllegalArgumentException("the value of '" + key + "' has control or invisible characters;"
+                        + " see it with --json, or print it unchanged with --raw");
             } else {
                 value.ifPresent(text -> spec.commandLine().getOut().println(text));
             }

@@ -1,7 +1,9 @@
 package io.quorate.cli;
 
 import io.quorate.Quorate;
+import io.quorate.internal.Printable;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -107,6 +109,15 @@ final class Notices implements AutoCloseable {
 
     /** Quotes a word for a shell, if it needs that. */
     static String quoted(String word) {
+        if (!Printable.isPrintable(word)) {
+            // A shell would take the escapes of messages literally, and the command would act on another name.
+            StringBuilder text = new StringBuilder("$'");
+            for (byte each : word.getBytes(StandardCharsets.UTF_8)) {
+                boolean isPlain = each >= ' ' && each <= '~' && each != '\'' && each != '\\';
+                text.append(isPlain ? Character.toString(each) : "\\%03o".formatted(each & 0xff));
+            }
+            return text.append('\'').toString();
+        }
         return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 

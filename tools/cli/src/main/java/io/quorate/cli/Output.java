@@ -76,10 +76,15 @@ final class Output {
     }
 
     private void value(Object value) {
-        out.println(JsonMapper.builder()
+        // Jackson escapes line breaks in strings. Other unprintable characters occur only in strings, where JSON has
+        // the same escapes as Java.
+        JsonMapper.builder()
                 .enable(SerializationFeature.INDENT_OUTPUT)
                 .build()
-                .writeValueAsString(value));
+                .writeValueAsString(value)
+                .lines()
+                .map(Output::escaped)
+                .forEach(out::println);
     }
 
     private void table(List<Map<String, Object>> rows) {

@@ -10,6 +10,7 @@ import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.Printable;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Contender;
 import io.quorate.lock.DistributedLock;
@@ -54,8 +55,9 @@ final class Actions {
     String act(Map<String, String> order) throws InterruptedException {
         String name = required(order, "name");
         String reason = required(order, "reason");
-        // The page asks the operator to type the name, so that a click alone changes nothing.
-        if (!required(order, "confirmed").equals(name)) {
+        // The page asks the operator to type the name, so that a click alone changes nothing. It shows escapes.
+        if (!Printable.printable(required(order, "confirmed"), Integer.MAX_VALUE)
+                .equals(Printable.printable(name, Integer.MAX_VALUE))) {
             throw new IllegalArgumentException("type the name to confirm");
         }
         String action = required(order, "action");

@@ -8,6 +8,7 @@ import io.quorate.QuorateException;
 import io.quorate.TooLargeException;
 import io.quorate.config.ConfigRefusedException;
 import io.quorate.config.InvalidConfigException;
+import io.quorate.internal.Printable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -192,11 +193,16 @@ final class Site {
     }
 
     private static Response json(int status, Object value) {
-        return response(status, "application/json", JSON.writeValueAsBytes(value));
+        return response(status, "application/json", escaped(JSON.writeValueAsString(value)));
     }
 
     private static Response text(int status, String text) {
-        return response(status, "text/plain", text.getBytes(StandardCharsets.UTF_8));
+        return response(status, "text/plain", escaped(text));
+    }
+
+    /** JSON on a single line keeps its value, because it has the same escapes as Java. */
+    private static byte[] escaped(String body) {
+        return Printable.printable(body, Integer.MAX_VALUE).getBytes(StandardCharsets.UTF_8);
     }
 
     private static Response response(int status, String type, byte[] body) {

@@ -1,7 +1,18 @@
 import { h } from './preact.mjs';
 import htm from './htm.mjs';
 
-export const html = htm.bind(h);
+/** Matches the characters that the server escapes in messages, except for tabs and line breaks. */
+const INVISIBLE = /(?!\t|\r?\n)[\p{C}\p{Zl}\p{Zp}\u034f\u115f\u1160\u17b4\u17b5\u3164\uffa0]/gu;
+
+const escapeUnit = (unit) => '\\u' + unit.charCodeAt(0).toString(16).padStart(4, '0');
+
+/** Escapes the text of an element, so that a name cannot reverse its line or hide a part of itself. */
+function visible(child) {
+  if (Array.isArray(child)) return child.map(visible);
+  return typeof child === 'string' ? child.replace(INVISIBLE, (found) => found.split('').map(escapeUnit).join('')) : child;
+}
+
+export const html = htm.bind((type, props, ...children) => h(type, props, ...visible(children)));
 
 // ---- requests with the token
 

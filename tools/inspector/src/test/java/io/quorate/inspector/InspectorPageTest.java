@@ -167,6 +167,15 @@ final class InspectorPageTest {
         assertThat(other.isHeld() && script.isHeld()).isTrue();
     }
 
+    @Test
+    void pageShowsInvisibleCharactersAsEscapes() throws Exception {
+        clients.get(0).lock("evil\u202e\u009b").acquire();
+        show("section=LOCK&item=evil%E2%80%AE%C2%9B");
+        await().atMost(WAIT_LIMIT).until(() -> text().contains("shop-1"));
+
+        assertThat(text()).contains("evil\\u202e\\u009b").doesNotContain("\u202e", "\u009b");
+    }
+
     /** Kills the leader, releases the lock, and waits until the page shows the next holder. */
     private void handOver(LockLease from, CompletableFuture<LockLease> to, String owner) {
         int leader = ensemble.leader().orElseThrow();
