@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Key;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.UserCode;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import java.util.Optional;
@@ -149,18 +150,19 @@ final class SharedCircuitBreaker implements CircuitBreaker {
             return outcome;
         }
         try {
-            call.get().whenComplete((result, failure) -> {
+            call.get().handle((result, failure) -> {
                 if (failure == null) {
                     permission.onResult(result);
                     outcome.complete(result);
                 } else {
                     permission.onError(Failures.cause(failure));
-                    outcome.completeExceptionally(failure);
+                    outcome.completeExceptionally(UserCode.readable(failure));
                 }
+                return true;
             });
         } catch (Throwable failure) {
             permission.onError(failure);
-            outcome.completeExceptionally(failure);
+            outcome.completeExceptionally(UserCode.readable(failure));
         }
         if (!permission.isSettled()) {
             outcome.whenComplete((result, failure) -> permission.onAbandoned(failure));

@@ -1,10 +1,14 @@
 package io.quorate.client;
 
 import io.quorate.QuorateListener;
+import io.quorate.internal.EscapingLogger;
 import java.util.List;
+import org.slf4j.Logger;
 
 /** Passes each event to several listeners. */
 final class ListenerChain implements QuorateListener {
+
+    private static final Logger log = EscapingLogger.of(ListenerChain.class);
 
     private final List<QuorateListener> listeners;
 
@@ -12,19 +16,16 @@ final class ListenerChain implements QuorateListener {
         this.listeners = List.copyOf(listeners);
     }
 
-    /** Calls all listeners, even if some throw. The client logs the first exception. */
+    /** Calls all listeners, even if some throw. */
     @Override
     public void onEvent(Event event) {
-        RuntimeException first = null;
+
         for (QuorateListener listener : listeners) {
             try {
                 listener.onEvent(event);
-            } catch (RuntimeException e) {
-                first = first == null ? e : first;
+            } catch (Throwable e) {
+                log.error("The event listener threw", e);
             }
-        }
-        if (first != null) {
-            throw first;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import io.quorate.internal.UserCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -40,7 +41,7 @@ final class CheckedCodec<T> implements ConfigCodec<T> {
             try {
                 problems.addAll(List.copyOf(validator.apply(value)));
             } catch (Throwable e) {
-                problems.add(describe("a validator", e));
+                problems.add(describe("a validator", UserCode.readable(e)));
             }
         }
         if (!problems.isEmpty()) {
@@ -56,7 +57,7 @@ final class CheckedCodec<T> implements ConfigCodec<T> {
         } catch (InvalidConfigException e) {
             throw e;
         } catch (Throwable e) {
-            throw new InvalidConfigException(describe("the codec", e));
+            throw new InvalidConfigException(describe("the codec", UserCode.readable(e)));
         }
         if (value == null) {
             throw new InvalidConfigException("the codec returned null");

@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import io.quorate.internal.UserCode;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
@@ -210,7 +211,7 @@ sealed interface Shape {
             try {
                 return constructor.newInstance(arguments.toArray());
             } catch (InvocationTargetException e) {
-                Throwable thrown = e.getCause() == null ? e : e.getCause();
+                Throwable thrown = UserCode.readable(e.getCause() == null ? e : e.getCause());
                 problems.add((path.isEmpty() ? type.getSimpleName() : path) + ": "
                         + (thrown.getMessage() == null ? thrown.toString() : thrown.getMessage()));
                 return null;

@@ -9,6 +9,7 @@ import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.internal.FileGate;
 import io.quorate.internal.StripedRandom;
+import io.quorate.internal.UserCode;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
@@ -164,18 +165,19 @@ final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements Ser
         }
         CompletableFuture<T> outcome = new CompletableFuture<>();
         try {
-            call.apply(pick.endpoint()).whenComplete((result, failure) -> {
+            call.apply(pick.endpoint()).handle((result, failure) -> {
                 if (failure == null) {
                     pick.close();
                     outcome.complete(result);
                 } else {
                     pick.failed(Failures.cause(failure));
-                    outcome.completeExceptionally(failure);
+                    outcome.completeExceptionally(UserCode.readable(failure));
                 }
+                return true;
             });
         } catch (Throwable failure) {
             pick.failed(failure);
-            outcome.completeExceptionally(failure);
+            outcome.completeExceptionally(UserCode.readable(failure));
         }
         return outcome;
     }

@@ -2,6 +2,7 @@ package io.quorate.discovery;
 
 import io.quorate.discovery.ServiceSnapshot.Instance;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.UserCode;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Timer;
 import io.quorate.spi.Ticker;
@@ -254,8 +255,7 @@ final class Peers {
                 try {
                     locked(() -> eject(peer, consecutive, failure));
                 } catch (Throwable e) {
-                    // A failure whose text cannot be read, or a refused timer, must not hide from the caller why the
-                    // call failed.
+                    // A refused timer must not hide from the caller why the call failed.
                     log.error("Ejecting {} from {} failed", peer, what, e);
                 }
             }
@@ -301,6 +301,6 @@ final class Peers {
                 what,
                 time,
                 consecutive,
-                failure.toString());
+                UserCode.readable(failure).toString());
     }
 }

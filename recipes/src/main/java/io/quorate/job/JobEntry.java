@@ -8,6 +8,7 @@ import io.quorate.Key;
 import io.quorate.QuorateListener;
 import io.quorate.Watcher;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.UserCode;
 import io.quorate.job.DueTimes.Decision;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.Pause;
@@ -129,7 +130,9 @@ final class JobEntry {
             return new Change(before, decide.apply(before.hasBegun() ? before : before.withDecidedUntil(beginning())));
         };
         return context.call(session -> CompletableFuture.completedFuture(last)
-                        .thenComposeAsync(entry -> commit(session, guard, entry, onEntry.apply(entry)), serialExecutor))
+                        .thenComposeAsync(
+                                entry -> UserCode.stage(() -> commit(session, guard, entry, onEntry.apply(entry))),
+                                serialExecutor))
                 .exceptionallyCompose(Failures.ifOutdated(() -> Update.run(
                         context,
                         key,

@@ -1,5 +1,6 @@
 package io.quorate.job;
 
+import io.quorate.internal.UserCode;
 import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.LeaseTask;
 import java.util.Set;
@@ -24,7 +25,7 @@ interface JobTask {
     static JobTask async(AsyncLeaseTask<? super JobRun> task) {
         return (run, onBegin) -> {
             onBegin.run();
-            return CompletableFuture.completedFuture(run).thenCompose(task::run);
+            return UserCode.task(() -> task.run(run));
         };
     }
 

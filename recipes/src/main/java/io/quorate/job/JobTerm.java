@@ -4,6 +4,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.QuorateException;
 import io.quorate.QuorateListener;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.UserCode;
 import io.quorate.job.DueTimes.Decision;
 import io.quorate.job.DueTimes.Runner;
 import io.quorate.job.JobSnapshot.Outcome;
@@ -141,7 +142,7 @@ final class JobTerm {
             try {
                 step.run();
             } catch (Throwable e) {
-                finish(e);
+                finish(UserCode.readable(e));
             }
         });
     }
@@ -310,7 +311,7 @@ final class JobTerm {
     private Instant nowOr(Instant other) {
         try {
             return job.now();
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             log.error("The clock of scheduled job '{}' failed", job.name(), e);
             return other;
         }

@@ -123,7 +123,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
     private void noteStart() {
         try {
             job.schedule().started(job.now());
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             // The first reading that succeeds counts as the start.
             log.error("The clock of {} failed", this, e);
         }

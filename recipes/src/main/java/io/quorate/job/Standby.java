@@ -61,7 +61,7 @@ final class Standby {
                 look(record.get(), now);
             }
             isFailing = false;
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             if (!isFailing) {
                 log.error("The schedule or the clock of scheduled job '{}' failed", job.name(), e);
             }

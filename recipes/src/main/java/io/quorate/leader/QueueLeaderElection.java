@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.TimeoutExceededException;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.UserCode;
 import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.LeaseTask;
@@ -140,7 +141,8 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         }
         run.hasBegun = true;
         return CompletableFuture.completedFuture(run.term)
-                .thenComposeAsync(term -> requireNonNull(asyncTask).run(term), callbacks());
+                .thenComposeAsync(
+                        term -> UserCode.task(() -> requireNonNull(asyncTask).run(term)), callbacks());
     }
 
     /** Returns the failure of a task, or {@code null} if the task has only obeyed the request to stop. */

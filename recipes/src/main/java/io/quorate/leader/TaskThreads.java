@@ -1,5 +1,6 @@
 package io.quorate.leader;
 
+import io.quorate.internal.UserCode;
 import io.quorate.lease.LeaseTask;
 import java.util.HashSet;
 import java.util.Set;
@@ -52,7 +53,7 @@ final class TaskThreads {
             // An interrupted task may end with any exception.
             result.cancel(false);
         } else {
-            result.completeExceptionally(failure);
+            result.completeExceptionally(UserCode.readable(failure));
         }
     }
 

@@ -6,6 +6,7 @@ import io.quorate.ForAuthors;
 import io.quorate.OwnershipLostException;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.UserCode;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
@@ -72,11 +73,11 @@ public final class AsyncRun<T extends @Nullable Object> {
             lease.ensureHeld();
             stage = requireNonNull(task.get(), "the task returned null instead of a stage");
         } catch (Throwable e) {
-            end(null, e);
+            end(null, UserCode.readable(e));
             return;
         }
         CompletableFuture<Subscription> loss = new CompletableFuture<>();
-        stage.whenComplete((value, failure) -> {
+        UserCode.<T>stage(() -> stage).whenComplete((value, failure) -> {
             loss.thenAccept(Subscription::close);
             cancellation.thenRun(() -> end(value, failure == null ? null : Failures.cause(failure)));
         });

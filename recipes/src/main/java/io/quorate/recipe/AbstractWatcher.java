@@ -11,6 +11,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.UserCode;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Watch;
@@ -207,7 +208,7 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
                     result.complete(state);
                 }
             } catch (Throwable e) {
-                result.completeExceptionally(e);
+                result.completeExceptionally(UserCode.readable(e));
             }
         });
         result.whenComplete((state, failure) -> {

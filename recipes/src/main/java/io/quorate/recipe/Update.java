@@ -8,6 +8,7 @@ import io.quorate.Entry;
 import io.quorate.ForAuthors;
 import io.quorate.Guard;
 import io.quorate.Key;
+import io.quorate.internal.UserCode;
 import io.quorate.spi.Read;
 import java.util.List;
 import java.util.Optional;
@@ -109,7 +110,8 @@ public final class Update<T> {
                 .thenComposeAsync(
                         found -> result.isDone()
                                 ? CompletableFuture.<Void>completedFuture(null)
-                                : change.apply(found).carryOut(context, key, found, mode, repeat, result),
+                                : UserCode.stage(
+                                        () -> change.apply(found).carryOut(context, key, found, mode, repeat, result)),
                         executor)
                 .exceptionally(failure -> {
                     result.completeExceptionally(Failures.cause(failure));

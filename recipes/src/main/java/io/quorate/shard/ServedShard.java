@@ -63,9 +63,10 @@ final class ServedShard {
         private final Shard shard;
         private volatile @Nullable Thread thread;
         private boolean isOverdue;
+        private boolean hasSteppedDown;
 
-        private Run(Shard shard) {
-            this.shard = shard;
+        private Run(Leadership term) {
+            this.shard = new ShardTerm(term, index, () -> owner.serialExecutor().execute(() -> steppedDown(this)));
         }
 
         Shard shard() {
@@ -129,7 +130,7 @@ final class ServedShard {
 
     /** Called on the thread of a task before it runs. */
     private Run begin(Leadership term) {
-        Run run = new Run(new ShardTerm(term, index));
+        Run run = new Run(term);
         latest = run;
         owner.serialExecutor().execute(() -> began(run));
         term.onLost(cause -> owner.serialExecutor().execute(() -> lost(run)));
@@ -140,6 +141,13 @@ final class ServedShard {
         stopWaitingForTask();
         running = run;
         owner.failures().began(index);
+    }
+
+    private void steppedDown(Run run) {
+        if (run == running && !run.hasSteppedDown && !isLeaving) {
+            run.hasSteppedDown = true;
+            owner.failures().steppedDown(index);
+        }
     }
 
     private void lost(Run run) {
@@ -160,7 +168,7 @@ final class ServedShard {
         }
         if (byItself && failure != null) {
             owner.failures().failed(index, failure);
-        } else if (byItself || (run.isOverdue && run == latest)) {
+        } else if ((byItself && !run.hasSteppedDown) || (run.isOverdue && run == latest)) {
             owner.failures().forget(index);
         }
     }

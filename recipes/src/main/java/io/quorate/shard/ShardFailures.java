@@ -79,6 +79,11 @@ final class ShardFailures {
         Failure(Throwable cause) {
             this.cause = cause;
         }
+
+        boolean isRecent() {
+            // Time alone is no recovery: the process may have been paused.
+            return isFailing || ticker.nanos() - lastNanos < STABLE_NANOS;
+        }
     }
 
     /**
@@ -142,6 +147,24 @@ final class ShardFailures {
     /** Called when a task or a claim has failed. */
     void failed(int shard, Throwable cause) {
         record(shard, cause, isOnProbation());
+    }
+
+    /**
+     * Called when a task gives up its shard. The plan returns the shard to this instance, so a repetition counts as a
+     * failure.
+     */
+    void steppedDown(int shard) {
+        Failure known = failures.get(shard);
+        Throwable cause = known != null && known.isFailing
+                ? known.cause
+                : new IllegalStateException("the task of shard " + shard + " keeps calling stepDown()");
+        if (isOnProbation() || (known != null && known.isRecent())) {
+            failed(shard, cause);
+        } else if (!isClosed) {
+            Failure first = failures.computeIfAbsent(shard, absent -> new Failure(cause));
+            first.inARow = 1;
+            first.lastNanos = ticker.nanos();
+        }
     }
 
     /** Called when this instance cannot try a shard again for a while. */
@@ -212,9 +235,7 @@ final class ShardFailures {
         Failure failure = failures.computeIfAbsent(shard, first -> new Failure(cause));
         failure.timer.cancel();
         failure.cause = cause;
-        // Time alone is no recovery: the process may have been paused.
-        boolean isInARow = failure.isFailing || now - failure.lastNanos < STABLE_NANOS;
-        failure.inARow = isInARow ? Math.min(failure.inARow + 1, MAX_FAILURES) : 1;
+        failure.inARow = failure.isRecent() ? Math.min(failure.inARow + 1, MAX_FAILURES) : 1;
         failure.lastNanos = now;
         failure.isFailing = true;
         if (!failure.isDeclined && (declinesAtOnce || failure.inARow == MAX_FAILURES)) {

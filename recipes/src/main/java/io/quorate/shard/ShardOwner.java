@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>In a planned hand-over, the task of the old owner ends before that of the new one begins. If a task ends by
  * itself, it starts again on the same instance. If it throws an exception, it does so with increasing delays. After
  * five failures in a row, the instance leaves the shard to the others for the {@linkplain Builder#failurePause failure
- * pause}. If the shard fails on them too, the last one keeps trying. Other shards are not affected.
+ * pause}. If the shard fails on them too, the last one keeps trying. Other shards are not affected. Calls of
+ * {@link Shard#stepDown()} count as failures if they repeat within two minutes.
  *
  * <p>Two states need attention, and {@link #lastFailure()} gives their reason:
  *

@@ -1,11 +1,11 @@
 package io.quorate.shard;
 
+import io.quorate.internal.UserCode;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.LeaseTask;
 import io.quorate.recipe.Failures;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The user's task, blocking or asynchronous, as the task of the election of a shard. */
@@ -25,7 +25,7 @@ interface ShardTask {
             try {
                 task.run(run.shard());
             } catch (Throwable e) {
-                run.end(e);
+                run.end(UserCode.readable(e));
                 throw e;
             }
             run.end(null);
@@ -35,8 +35,7 @@ interface ShardTask {
     static ShardTask async(AsyncLeaseTask<? super Shard> task) {
         return (election, begin) -> election.asyncTask(term -> {
             ServedShard.Run run = begin.apply(term);
-            return CompletableFuture.completedFuture(run.shard())
-                    .thenCompose(task::run)
+            return UserCode.task(() -> task.run(run.shard()))
                     .whenComplete((done, failure) -> run.end(failure == null ? null : Failures.cause(failure)));
         });
     }

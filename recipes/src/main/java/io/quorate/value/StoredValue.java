@@ -12,6 +12,7 @@ import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
+import io.quorate.internal.UserCode;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
@@ -70,8 +71,11 @@ class StoredValue<T> implements AtomicValue<T> {
     @Override
     public CompletableFuture<T> getAsync() {
         // The codec is the user's code, so it must not run on the event loop.
-        return context.onCallbackExecutor(
-                reading(Read.LATEST).thenApplyAsync(entry -> state(entry).value(), context.callbackExecutor()));
+        return context.onCallbackExecutor(reading(Read.LATEST)
+                .thenComposeAsync(
+                        entry -> UserCode.stage(() ->
+                                CompletableFuture.completedFuture(state(entry).value())),
+                        context.callbackExecutor()));
     }
 
     @Override
@@ -208,7 +212,8 @@ class StoredValue<T> implements AtomicValue<T> {
                 return requireNonNull(codec.decode(value), "the codec returned null");
             } catch (Exception e) {
                 throw new IllegalStateException(
-                        printable("what is stored at " + key + " cannot be decoded as " + what + ": " + e.getMessage()
+                        printable("what is stored at " + key + " cannot be decoded as " + what + ": "
+                                + UserCode.readable(e).getMessage()
                                 + "; if another release wrote it, use a codec that reads both forms;"
                                 + " otherwise replace it by compareAndSet, or delete it"),
                         e);

@@ -3,11 +3,15 @@ package io.quorate.backup.internal;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.RestoreResult;
 import io.quorate.backup.UnfinishedTransfer;
+import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.util.Optional;
+import org.slf4j.Logger;
 
 /** Opens the places that a restore or a move has closed, as far as that is safe after an interrupt or a failure. */
 final class Rollback {
+
+    private static final Logger log = EscapingLogger.of(Rollback.class);
 
     /** A blocking part of an operation. */
     @FunctionalInterface
@@ -22,7 +26,10 @@ final class Rollback {
             throws IOException, InterruptedException {
         try {
             return writes.run();
-        } catch (IOException | InterruptedException | RuntimeException failure) {
+        } catch (InternalError crash) {
+            // A broken JVM must not write. The operator continues as after a crash.
+            throw crash;
+        } catch (Throwable failure) {
             // An interrupt during file access stays set, and would end the undo at once.
             boolean isInterrupted = Thread.interrupted();
             UnfinishedTransfer state = new UnfinishedTransfer(
@@ -33,7 +40,11 @@ final class Rollback {
                 isInterrupted |= e instanceof InterruptedException;
                 failure.addSuppressed(e);
             }
-            options.onUnfinished().accept(state);
+            try {
+                options.onUnfinished().accept(state);
+            } catch (Throwable e) {
+                log.error("The listener for an unfinished transfer threw; {}", state.state(), e);
+            }
             if (isInterrupted) {
                 Thread.currentThread().interrupt();
             }
