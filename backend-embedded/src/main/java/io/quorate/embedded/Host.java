@@ -18,7 +18,6 @@ import io.quorate.embedded.session.FrontEnd;
 import io.quorate.embedded.session.Timers;
 import io.quorate.embedded.transport.Driving;
 import io.quorate.embedded.transport.Network;
-import io.quorate.embedded.tree.TreeLimits;
 import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.embedded.zookeeper.ServedEnsemble;
 import io.quorate.spi.BackendView;
@@ -222,7 +221,7 @@ final class Host implements ServedEnsemble {
         List<Integer> initial = isWhole || directory == null ? options.ids() : directory.initialIds();
         MemberSettings settings = new MemberSettings(
                 ZabConfig.of(id, incarnation, initial, isWhole ? ZabConfig.OLDEST_FORMAT : ZabConfig.NEWEST_FORMAT),
-                TreeLimits.DEFAULT,
+                environment.treeLimits(),
                 options.snapshotRecords(),
                 options.snapshotBytes(),
                 new HeapBudget(environment.heapBytes(id) / (isWhole ? options.members() : 1)),

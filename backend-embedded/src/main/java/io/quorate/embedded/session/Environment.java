@@ -3,6 +3,7 @@ package io.quorate.embedded.session;
 import io.quorate.embedded.member.MemberStore;
 import io.quorate.embedded.transport.InMemoryNetwork;
 import io.quorate.embedded.transport.Network;
+import io.quorate.embedded.tree.TreeLimits;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Ticker;
 import java.util.function.LongSupplier;
@@ -55,6 +56,11 @@ public interface Environment {
      */
     default long heapBytes(int member) {
         return Runtime.getRuntime().maxMemory();
+    }
+
+    /** Returns the limits of the state, which a small heap lowers further. */
+    default TreeLimits treeLimits() {
+        return TreeLimits.DEFAULT;
     }
 
     /** Returns the storage of a member; asked for each incarnation. */

@@ -25,7 +25,7 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions
                 return failure;
             }
         }
-        return null;
+        return draft.checkGrowth();
     }
 
     private @Nullable Result add(int position, TreeOp op) {

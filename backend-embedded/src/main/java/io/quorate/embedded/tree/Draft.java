@@ -25,6 +25,7 @@ final class Draft {
     final List<Shadowed> shadowed = new ArrayList<>(2);
     final List<NodeChange> changes = new ArrayList<>(2);
     final List<Ownership> ownerships = new ArrayList<>(0);
+    private final Growth growth = new Growth();
     private final long nodesBefore;
     private final long bytesBefore;
     int maxDataBytes;
@@ -119,8 +120,15 @@ final class Draft {
         put(path, new PendingNode(index, created.kind(), owner, size, created.access()));
         pending.nodeCount++;
         pending.totalBytes += size;
+        growth.created(position, created.kind(), size);
         changes.add(created);
         return null;
+    }
+
+    /** Returns the refusal if all changes together add more data than fits, or else {@code null}. */
+    @Nullable
+    Result checkGrowth() {
+        return growth.check(pending, limits);
     }
 
     private @Nullable Result checkRoom(int position, PendingNode parent, int size) {
@@ -181,6 +189,7 @@ final class Draft {
             after.version = PendingNode.nextVersion(node.version);
             after.sizeInBytes = size;
             pending.totalBytes += more;
+            growth.resized(position, node.kind, more);
             changes.add(updated);
         }
         return tooMany;
@@ -197,6 +206,7 @@ final class Draft {
             after.aversion = PendingNode.nextVersion(node.aversion);
             after.sizeInBytes += more;
             pending.totalBytes += more;
+            growth.resized(position, node.kind, more);
             changes.add(permitted);
         }
         return tooMany;
@@ -224,6 +234,7 @@ final class Draft {
         }
         pending.nodeCount--;
         pending.totalBytes -= node.sizeInBytes;
+        growth.deleted(node.kind, node.sizeInBytes);
         changes.add(new NodeChange.Deleted(path));
         return null;
     }

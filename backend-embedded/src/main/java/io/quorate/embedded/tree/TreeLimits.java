@@ -54,7 +54,7 @@ public record TreeLimits(
             Capabilities.DEFAULT_MAX_COMMIT_SIZE,
             HARD_TXN_BYTES,
             100_000,
-            1_000_000,
+            1_066_664, // New data stops at 1,000,000 nodes, see Growth.
             512L << 20,
             10_000,
             20_000,

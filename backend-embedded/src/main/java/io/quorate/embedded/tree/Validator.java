@@ -246,7 +246,8 @@ public final class Validator {
                 return failure;
             }
         }
-        return Result.Done.INSTANCE;
+        Result full = draft.checkGrowth();
+        return full != null ? full : Result.Done.INSTANCE;
     }
 
     private boolean holds(Guard guard) {

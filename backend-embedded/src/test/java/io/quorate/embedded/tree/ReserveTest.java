@@ -44,6 +44,22 @@ final class ReserveTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"128, 1000000", "1000, 30000"})
+    void portClientGetsATicketWhenItsDataIsRefused(int nodes, long bytes) {
+        Fixture leader = leader(1_000, nodes, bytes);
+        long port = leader.open();
+        Result result = Result.Done.INSTANCE;
+        while (result instanceof Result.Done) {
+            result = leader.run(leader.create(port, "/n", CreateMode.PERSISTENT_SEQUENTIAL, 0));
+        }
+
+        assertThat(leader.run(leader.create(port, "/queue", CreateMode.CONTAINER, 0)))
+                .isEqualTo(Result.Done.INSTANCE);
+        assertThat(leader.run(leader.create(port, "/queue/t", CreateMode.EPHEMERAL_SEQUENTIAL, 0)))
+                .isEqualTo(Result.Done.INSTANCE);
+    }
+
+    @ParameterizedTest
     @CsvSource({"CHILDREN, 16, 100, 100000", "NODES, 100, 16, 100000", "TOTAL_BYTES, 100, 100, 4000"})
     void ownClientWritesWhenPortClientsAreRefused(LimitKind limit, int children, int nodes, long bytes) {
         Fixture leader = leader(children, nodes, bytes);

@@ -10,8 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +114,9 @@ final class Twin {
     final TreeMap<Long, Long> closed;
     final TreeLimits limits;
     private boolean fromPort;
+    private boolean deletedData;
+    private boolean createdOwned;
+    private int lastGrowing;
 
     Twin(TreeLimits limits) {
         this.limits = limits;
@@ -135,6 +140,8 @@ final class Twin {
 
     Outcome execute(Request request, long index, long now, Twin applied) {
         fromPort = request instanceof Request.Batch;
+        deletedData = false;
+        createdOwned = false;
         if (request instanceof Request.OpenSession) {
             if (sessions.size() >= limits.sessions()) {
                 return refuse(LimitKind.SESSIONS, limits.sessions(), sessions.size() + 1L);
@@ -202,6 +209,7 @@ final class Twin {
         Result result;
         try {
             result = perform(request, index, now);
+            checkGrowth(before);
         } catch (Refusal refusal) {
             nodes.clear();
             nodes.putAll(before);
@@ -224,6 +232,7 @@ final class Twin {
             for (int i = 0; i < batch.ops().size(); i++) {
                 perform(i, batch, batch.ops().get(i), index, now);
             }
+            checkGrowth(before);
         } catch (Refusal refusal) {
             nodes.clear();
             nodes.putAll(before);
@@ -269,8 +278,30 @@ final class Twin {
                     position,
                     room(limits.totalBytes()),
                     bytes);
+            lastGrowing = more > 0 && isData(node) ? position : lastGrowing;
             nodes.put(path, after);
         }
+    }
+
+    private void checkGrowth(Map<String, Node> before) {
+        long moreNodes = dataSizes(nodes).count() - dataSizes(before).count();
+        long moreBytes = dataSizes(nodes).sum() - dataSizes(before).sum();
+        int freeIfSmall = deletedData ? 1 : moreNodes == 0 || createdOwned ? 3 : 4;
+        int free = moreBytes <= 512 ? freeIfSmall : 4;
+        long mostNodes = room(limits.nodes()) - room(limits.nodes()) / 64 * free;
+        long mostBytes = room(limits.totalBytes()) - room(limits.totalBytes()) / 64 * free;
+        check(moreNodes <= 0 || nodes.size() <= mostNodes, LimitKind.NODES, lastGrowing, mostNodes, nodes.size());
+        check(moreBytes <= 0 || bytes() <= mostBytes, LimitKind.TOTAL_BYTES, lastGrowing, mostBytes, bytes());
+    }
+
+    private static LongStream dataSizes(Map<String, Node> tree) {
+        return tree.entrySet().stream()
+                .filter(entry -> isData(entry.getValue()))
+                .mapToLong(entry -> size(entry.getKey(), entry.getValue()));
+    }
+
+    private static boolean isData(Node node) {
+        return node.kind == NodeKind.PERSISTENT || node.kind == NodeKind.TTL;
     }
 
     private Node permitted(int position, Request.Batch batch, String path, int permission) {
@@ -353,6 +384,7 @@ final class Twin {
                 position,
                 room(limits.totalBytes()),
                 bytes);
+        lastGrowing = more > 0 && isData(node) ? position : lastGrowing;
         nodes.put(path, node.set(index, now, value));
     }
 
@@ -375,6 +407,7 @@ final class Twin {
         long bytes = bytes() + size(path, node);
         check(bytes <= room(limits.totalBytes()), LimitKind.TOTAL_BYTES, position, room(limits.totalBytes()), bytes);
         if (node.kind == NodeKind.EPHEMERAL) {
+            createdOwned = true;
             List<String> owned = owned(node.owner);
             int count = owned.size() + 1;
             check(count <= limits.ephemerals(), LimitKind.EPHEMERALS, position, limits.ephemerals(), count);
@@ -384,12 +417,14 @@ final class Twin {
             check(pathBytes <= bound, LimitKind.EPHEMERAL_PATH_BYTES, position, bound, pathBytes);
         }
         nodes.put(parentPath, parent.child(index, 1));
+        lastGrowing = isData(node) ? position : lastGrowing;
         nodes.put(path, node);
     }
 
     private void delete(int position, String path, long expected, long index) {
         existing(position, path, expected);
         check(children(path).isEmpty(), new Result.Failed(Result.Reason.NOT_EMPTY, position));
+        deletedData |= isData(node(path));
         nodes.remove(path);
         nodes.put(parent(path), node(parent(path)).child(index, 0));
     }

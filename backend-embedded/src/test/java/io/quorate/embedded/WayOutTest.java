@@ -1,0 +1,266 @@
+package io.quorate.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.Key;
+import io.quorate.Quorate;
+import io.quorate.barrier.DistributedCountDownLatch;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.embedded.session.Environment;
+import io.quorate.embedded.tree.LimitKind;
+import io.quorate.embedded.tree.TreeLimits;
+import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedSemaphore;
+import io.quorate.queue.TaskQueue;
+import io.quorate.spi.SessionOptions;
+import io.quorate.value.ValueCodec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** An application that has reached a limit of the engine gets back with the calls of its recipes. */
+final class WayOutTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Bytes SMALL = Bytes.utf8("task");
+    private static final Bytes LARGE = Bytes.of(new byte[1_500]);
+    private static final String TEXT = "x".repeat(1_000);
+
+    private interface Step {
+        void run(Quorate client, int number) throws Exception;
+    }
+
+    /** A way to use up a limit one step at a time, and to take each step back. */
+    private record Row(String name, Step add, Step remove) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    private final List<AutoCloseable> opened = new ArrayList<>();
+
+    /** Does not compile if a limit has no row. */
+    private static List<Row> rows(LimitKind limit) {
+        return switch (limit) {
+            case TOTAL_BYTES ->
+                List.of(tasks(SMALL), tasks(LARGE), deletedTasks(), configs(), latches(), values(), locks());
+            case NODES -> List.of(tasks(SMALL), tasks(LARGE), deletedTasks(), configs(), latches(), locks());
+            // A queue is full long before this limit: see fullQueueLeavesRoomForTheTicketsOfConsumers.
+            case CHILDREN -> List.of(configs(), latches(), locks());
+            case EPHEMERALS, EPHEMERAL_PATH_BYTES -> List.of(locks());
+            // See closedClientMakesRoomForANewOne: at this limit, there is no new client.
+            case SESSIONS -> List.of();
+            // These limit a single request, so nothing accumulates.
+            case DATA_BYTES, COMMIT_SIZE, TXN_BYTES, KEY_BYTES, SEGMENT_BYTES, KEY_DEPTH -> List.of();
+            // These limit the requests in flight, which end without a further call.
+            case RESULTS, WAITING_BYTES -> List.of();
+        };
+    }
+
+    static Stream<Arguments> cases() {
+        return Stream.of(LimitKind.values())
+                .flatMap(limit -> rows(limit).stream().map(row -> Arguments.of(limit, row)));
+    }
+
+    private static TaskQueue queue(Quorate client) {
+        return TaskQueue.builder("work").build(client);
+    }
+
+    private static Row tasks(Bytes payload) {
+        return new Row(
+                "tasks of " + payload.size() + " bytes",
+                (client, n) -> queue(client).put(payload),
+                (client, n) -> {
+                    if (n == 0) {
+                        queue(client).take(PATIENCE).release();
+                    }
+                    queue(client).take(PATIENCE).done();
+                });
+    }
+
+    private static Row deletedTasks() {
+        return new Row("deleted tasks", (client, n) -> queue(client).put(LARGE), (client, n) -> {
+            TaskQueue queue = queue(client);
+            assertThat(queue.delete(queue.view().waiting().get(0))).isTrue();
+        });
+    }
+
+    private static Row configs() {
+        return new Row(
+                "configurations",
+                (client, n) -> client.configPublisher("c" + n)
+                        .publish(ConfigUpdate.create().set("key", TEXT)),
+                (client, n) -> assertThat(client.configPublisher("c" + n).delete(false))
+                        .isTrue());
+    }
+
+    private static Row latches() {
+        return new Row(
+                "latches",
+                (client, n) -> DistributedCountDownLatch.of(client, "l" + n, 2).countDown("part"),
+                (client, n) -> DistributedCountDownLatch.of(client, "l" + n, 2).reset());
+    }
+
+    private static Row values() {
+        return new Row(
+                "values",
+                (client, n) ->
+                        client.atomicValue("v" + n, ValueCodec.text(), "").updateAndGet(old -> TEXT),
+                (client, n) ->
+                        client.atomicValue("v" + n, ValueCodec.text(), "").updateAndGet(old -> ""));
+    }
+
+    private static Row locks() {
+        List<LockLease> held = new ArrayList<>();
+        return new Row(
+                "locks",
+                (client, n) -> held.add(client.lock("l" + n).acquire(PATIENCE)),
+                (client, n) -> held.get(n).closeAsync().get());
+    }
+
+    @ParameterizedTest
+    @MethodSource("cases")
+    void newClientTakesBackWhatFilledALimit(LimitKind limit, Row row) throws Exception {
+        EmbeddedEnsemble ensemble = start(limit);
+        Quorate first = open(ensemble);
+        int steps = fill(limit, first, row.add());
+        if (limit == LimitKind.NODES || limit == LimitKind.TOTAL_BYTES) {
+            fillWithEmptyEntries(limit, first);
+        }
+
+        Quorate second = open(ensemble);
+        for (int n = 0; n < steps; n++) {
+            row.remove().run(n % 2 == 0 ? second : first, n);
+        }
+
+        assertThat(steps).isPositive();
+        row.add().run(first, 0);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NODES", "TOTAL_BYTES"})
+    void recipesWorkWhileDataFillsTheState(LimitKind limit) throws Exception {
+        EmbeddedEnsemble ensemble = start(limit);
+        Quorate first = open(ensemble);
+        first.atomicLong("counter").addAndGet(9);
+        long id = first.idGenerator("ids").next();
+        DistributedSemaphore.builder("pool")
+                .initialPermits(1)
+                .build(first)
+                .acquire(PATIENCE)
+                .close();
+        fillWithEmptyEntries(limit, first);
+
+        Quorate second = open(ensemble);
+        assertThat(second.atomicLong("counter").addAndGet(991)).isEqualTo(1_000);
+        second.lock("lock").acquire(PATIENCE).close();
+        second.semaphore("pool").acquire(PATIENCE).close();
+        assertThat(second.idGenerator("ids").next()).isGreaterThan(id);
+    }
+
+    @Test
+    void fullQueueLeavesRoomForTheTicketsOfConsumers() {
+        // Tasks and tickets have the same parent.
+        assertThat(TaskQueue.MAX_TASKS + TreeLimits.DEFAULT.sessions()).isLessThan(TreeLimits.DEFAULT.children() / 2);
+    }
+
+    @Test
+    void valueThatGrowsInSmallStepsLeavesRoomForConsumers() throws Exception {
+        EmbeddedEnsemble ensemble = start(LimitKind.TOTAL_BYTES);
+        Quorate first = open(ensemble);
+        Step append =
+                (client, n) -> client.atomicValue("v", ValueCodec.text(), "").updateAndGet(old -> old + "x".repeat(20));
+        append.run(first, 0);
+        fill(LimitKind.TOTAL_BYTES, first, tasks(LARGE).add());
+        fill(LimitKind.TOTAL_BYTES, first, append);
+
+        queue(open(ensemble)).take(PATIENCE).done();
+    }
+
+    @Test
+    void closedClientMakesRoomForANewOne() throws Exception {
+        EmbeddedEnsemble ensemble = start(LimitKind.SESSIONS);
+        Quorate first = open(ensemble);
+        fill(
+                LimitKind.SESSIONS,
+                first,
+                (client, n) -> ensemble.backend()
+                        .open(SessionOptions.builder("other").build())
+                        .get());
+
+        first.closeAsync().get();
+
+        open(ensemble).lock("lock").acquire(PATIENCE).close();
+    }
+
+    /** Repeats a step until the engine refuses it at the limit, and returns the number of successful steps. */
+    private static int fill(LimitKind limit, Quorate client, Step step) {
+        AtomicInteger steps = new AtomicInteger();
+        assertThatThrownBy(() -> {
+                    while (steps.get() < 1_000) {
+                        step.run(client, steps.get());
+                        steps.incrementAndGet();
+                    }
+                })
+                .hasMessageContaining(limit == LimitKind.SESSIONS ? "opens no more sessions" : limit.what());
+        return steps.get();
+    }
+
+    private static void fillWithEmptyEntries(LimitKind limit, Quorate writer) {
+        fill(
+                limit,
+                writer,
+                (client, n) -> client.commit(
+                        Commit.builder().create(Key.of("/" + n), null).build()));
+    }
+
+    private EmbeddedEnsemble start(LimitKind small) {
+        TreeLimits usual = TreeLimits.DEFAULT;
+        TreeLimits limits = new TreeLimits(
+                usual.dataBytes(),
+                usual.commitSize(),
+                usual.txnBytes(),
+                small == LimitKind.CHILDREN ? 20 : usual.children(),
+                small == LimitKind.NODES ? 192 : usual.nodes(),
+                small == LimitKind.TOTAL_BYTES ? 96_000 : usual.totalBytes(),
+                small == LimitKind.SESSIONS ? 4 : usual.sessions(),
+                small == LimitKind.EPHEMERALS ? 10 : usual.ephemerals(),
+                small == LimitKind.EPHEMERAL_PATH_BYTES ? 1_000 : usual.ephemeralPathBytes(),
+                usual.results());
+        Environment environment = new Environment() {
+            @Override
+            public TreeLimits treeLimits() {
+                return limits;
+            }
+        };
+        EmbeddedEnsemble ensemble =
+                EmbeddedEnsemble.of(EnsembleOptions.builder(1).build(), (plain, controls) -> environment);
+        opened.add(ensemble);
+        return ensemble.start();
+    }
+
+    private Quorate open(EmbeddedEnsemble ensemble) throws InterruptedException {
+        Quorate client = Quorate.open(ensemble.backend());
+        opened.add(0, client);
+        return client;
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+    }
+}
