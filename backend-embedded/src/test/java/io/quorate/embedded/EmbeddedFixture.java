@@ -1,6 +1,7 @@
 package io.quorate.embedded;
 
 import io.quorate.Commit;
+import io.quorate.CommitFailedException;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.embedded.member.Member;
@@ -206,15 +207,24 @@ final class EmbeddedFixture extends RealTimeFixture {
                 .timeout(Duration.ofSeconds(10))
                 .namespace(namespace())
                 .build()));
+        deleteSubtree(session, key);
+        operator.close();
+    }
+
+    private void deleteSubtree(Session session, Key key) {
         Snapshot snapshot = await(session.snapshot(key));
         Commit.Builder deletion = Commit.builder();
         snapshot.entries().stream()
                 .sorted(Comparator.comparing(Entry::key).reversed())
                 .forEach(entry -> deletion.delete(entry.key()));
         if (!snapshot.entries().isEmpty()) {
-            await(session.commit(deletion.build()));
+            try {
+                await(session.commit(deletion.build()));
+            } catch (CommitFailedException e) {
+                // A client has changed the subtree since the snapshot, and nothing was deleted.
+                deleteSubtree(session, key);
+            }
         }
-        operator.close();
     }
 
     @Override

@@ -29,6 +29,8 @@ final class MeasuredClients {
         return Quorate.builder()
                 .sessionTimeout(SESSION_TIMEOUT)
                 .namespace(namespace)
+                // The figures omit the requests that each session makes once.
+                .marksNamespace(false)
                 .open("zookeeper://" + connectString + "?maxSessionTimeout=" + SESSION_TIMEOUT);
     }
 

@@ -17,6 +17,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Generation;
 import io.quorate.spi.Listing;
+import io.quorate.spi.Place;
 import io.quorate.spi.Read;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.testing.BackendFixture;
@@ -236,6 +237,18 @@ final class BackupTest extends RecipeContract {
         admin("target").restore(copy, replacing().allow(Doubt.OTHER_DATA).build());
 
         assertThat(client(ahead).lock("orders").acquire().token()).isGreaterThan(far);
+    }
+
+    @Test
+    void sessionMarksItsNamespaceOnlyOnce() throws Exception {
+        Quorate client =
+                open("shop", options -> options.namespace(Key.of("shop")).marksNamespace(true));
+        await(client.lock("orders").acquire().closeAsync());
+        client.commit(Commit.builder().delete(Place.USED).build());
+
+        await(client.lock("orders").acquire().closeAsync());
+
+        assertThat(client.get(Place.USED)).isEmpty();
     }
 
     @Test
