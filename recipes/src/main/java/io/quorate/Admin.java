@@ -37,6 +37,7 @@ import io.quorate.queue.internal.StoredTask;
 import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
@@ -51,6 +52,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -252,6 +254,45 @@ public final class Admin implements RecipeHost {
      */
     public CompletableFuture<Boolean> evict(Contender contender) {
         return requests.evict(contender.owner(), contender.token(), contender.ticket());
+    }
+
+    /**
+     * Deletes the data of a name that you no longer use: the permits of a semaphore, the history and the pause of a
+     * job, the plan of shards, a counter, a value, or the entries of a service or an id generator. A client that uses
+     * the name afterwards, or begins to at the same moment, starts with its defaults. Tokens and ids still never
+     * repeat.
+     *
+     * <p>A name is in use while it has a holder, a waiter or an instance with a session. Counters, values and
+     * generators have none, so only a write during this call shows their use.
+     *
+     * @return completes with false if the name had no data. Fails with {@link IllegalStateException} if the name is in
+     *     use, or is an id generator that needs its {@linkplain IdGenerator#of floor}
+     * @throws IllegalArgumentException for a configuration, a task queue, a latch or a breaker, which have their own
+     *     calls
+     */
+    public CompletableFuture<Boolean> delete(Kind kind, String name) {
+        requireNonNull(kind, "kind");
+        requireNonNull(name, "name");
+        List<Key> roots =
+                kind == Kind.ID_GENERATOR ? List.of(IdGenerator.ROOT, IdGenerator.FLOORS_ROOT) : rootsOf(kind);
+        Key first = roots.get(0);
+        Key key = switch (kind) {
+            case LOCK, READ_WRITE_LOCK, SEMAPHORE -> RecipeKeys.ofAnyName(context, first, name);
+            case LEADERSHIP, GROUP, BARRIER, JOB, SHARDS, SERVICE, ATOMIC_LONG, ATOMIC_VALUE, ID_GENERATOR ->
+                RecipeKeys.of(first, name);
+            case CONFIG -> throw hasOwnCall(kind, "ConfigPublisher.delete");
+            case TASK_QUEUE -> throw hasOwnCall(kind, "TaskQueue.delete for each task");
+            case LATCH -> throw hasOwnCall(kind, "DistributedCountDownLatch.reset");
+            case CIRCUIT_BREAKER -> throw hasOwnCall(kind, "CircuitBreaker.clearOverride");
+        };
+        return requests.delete(
+                kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " '" + name + "'",
+                roots.stream().map(root -> RecipeKeys.moved(key, first, root)).toList(),
+                value -> kind == Kind.ID_GENERATOR && !value.utf8().matches("0?"));
+    }
+
+    private static IllegalArgumentException hasOwnCall(Kind kind, String call) {
+        return new IllegalArgumentException("this call deletes no " + kind + "; use " + call);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.AuditRecord;
+import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Key;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -113,6 +115,11 @@ public final class AdminRequests {
                                         CommitFailedException.Reason.NO_SUCH_KEY.isReasonOf(Failures.cause(failure))
                                                 ? CompletableFuture.completedFuture(false)
                                                 : CompletableFuture.failedFuture(failure))));
+    }
+
+    /** Deletes the entries of an unused name, see {@link NameDeletion}. */
+    public CompletableFuture<Boolean> delete(String what, List<Key> roots, Predicate<Bytes> isFloor) {
+        return change("deleting " + what, new NameDeletion(context, what, roots, isFloor)::run);
     }
 
     /** Ends the session of any client. */

@@ -92,7 +92,15 @@ final class LocalQueue implements QueueTracker.Listener {
     /** Begins to watch the setting on which the rule of the queue depends. Later requests are sent behind this one. */
     void watchSetting(QueueSetting wanted) {
         if (setting == null || setting.failure() != null) {
-            setting = new SettingWatch(session, wanted, this::settingChanged, this::cannotWait);
+            setting = new SettingWatch(session, wanted, this::settingChanged, this::settingDeleted, this::cannotWait);
+        }
+    }
+
+    /** A session without tickets must not undo the deletion of a name. */
+    private void settingDeleted() {
+        if (isIdle() && setting != null) {
+            setting.close();
+            setting = null;
         }
     }
 

@@ -28,6 +28,7 @@ final class SettingWatch implements WatchListener {
     private final Session session;
     private final QueueSetting setting;
     private final Runnable onChange;
+    private final Runnable onDeleted;
     private final Consumer<QuorateException> whenUnknowable;
     private final Subscription watch;
     private @Nullable Entry entry;
@@ -39,12 +40,20 @@ final class SettingWatch implements WatchListener {
      * Begins to watch.
      *
      * @param onChange runs when the setting is known or has changed
+     * @param onDeleted runs before the session creates a deleted setting again, and may close this watch to prevent
+     *     that
      * @param whenUnknowable runs when no setting will be known, because the session has ended or the backend refuses
      */
-    SettingWatch(Session session, QueueSetting setting, Runnable onChange, Consumer<QuorateException> whenUnknowable) {
+    SettingWatch(
+            Session session,
+            QueueSetting setting,
+            Runnable onChange,
+            Runnable onDeleted,
+            Consumer<QuorateException> whenUnknowable) {
         this.session = session;
         this.setting = setting;
         this.onChange = onChange;
+        this.onDeleted = onDeleted;
         this.whenUnknowable = whenUnknowable;
         this.watch = EventLoopWatches.open(session, setting.key(), Watch.Scope.ENTRY, this);
     }
@@ -67,10 +76,14 @@ final class SettingWatch implements WatchListener {
 
     @Override
     public void onBatch(WatchBatch batch) {
+        boolean existed = entry != null;
         for (WatchBatch.Change change : batch.changes()) {
             entry = change instanceof WatchBatch.Change.Put put ? put.entry() : null;
         }
         if (entry == null) {
+            if (existed) {
+                onDeleted.run();
+            }
             create();
         } else {
             onChange.run();

@@ -23,6 +23,10 @@ public interface IdGenerator {
     @ForAuthors
     Key ROOT = Key.of("/ids");
 
+    /** The key above the copies of the floors. It lies apart, so that one recursive deletion cannot remove both. */
+    @ForAuthors
+    Key FLOORS_ROOT = Key.of("/id-floors");
+
     /**
      * Returns a generator whose ids are all above a floor, for an application that has taken its ids from elsewhere so
      * far. The backend keeps the highest floor, which then holds for all clients. A restore or a move needs no floor.

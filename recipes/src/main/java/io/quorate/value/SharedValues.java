@@ -11,9 +11,6 @@ import io.quorate.recipe.RecipeKeys;
  */
 final class SharedValues {
 
-    /** The key above the copies of the floors. It lies apart, so that one recursive deletion cannot remove both. */
-    private static final Key ID_FLOORS = Key.of("/id-floors");
-
     /**
      * Leaves half of all numbers to the ids. The backend keeps a floor for ever, so that a mistake would end all
      * generators.
@@ -54,6 +51,8 @@ final class SharedValues {
         return generators.get(
                 new GeneratorId(key, floor),
                 () -> new ReservedIds(
-                        context, name, new IdBlocks(context, key, RecipeKeys.of(ID_FLOORS, name), floor)));
+                        context,
+                        name,
+                        new IdBlocks(context, key, RecipeKeys.of(IdGenerator.FLOORS_ROOT, name), floor)));
     }
 }

@@ -195,17 +195,14 @@ final class ManyNamesTest extends ModelClients {
         Map<String, Integer> objectsBefore = objects();
 
         for (int from = 0; from < count; from += FEW) {
-            run(
-                    use,
-                    client,
-                    rival,
-                    Stream.iterate(from, i -> i + 1)
-                            .limit(FEW)
-                            .map(i -> "tenant-" + i + "/name")
-                            .toList());
+            List<String> names = Stream.iterate(from, i -> i + 1)
+                    .limit(FEW)
+                    .map(i -> "tenant-" + i + "/name")
+                    .toList();
+            run(use, client, rival, names);
             time().advance(CLEANUP);
             if (lastingEntries(use) > 0) {
-                countAndDeleteData(use);
+                countAndDeleteData(use, client, names);
             }
         }
         time().advance(IDLE);
@@ -213,7 +210,7 @@ final class ManyNamesTest extends ModelClients {
         Set<Key> added = keys();
         added.removeAll(keysBefore);
         // The audit log has its own limit.
-        added.removeIf(key -> key.toString().startsWith(AuditLog.ROOT + "/"));
+        added.removeIf(key -> key.toString().startsWith(AuditLog.ROOT.toString()));
         Map<String, Integer> growth = objects();
         growth.replaceAll((type, now) -> now - objectsBefore.getOrDefault(type, 0));
         growth.values().removeIf(more -> more < FEW / 2);
@@ -229,16 +226,30 @@ final class ManyNamesTest extends ModelClients {
         });
     }
 
-    /** Deletes the data as an operator would. The model copies all entries for each commit, and must stay small. */
-    private void countAndDeleteData(RecipeUse use) {
+    /** Deletes the data with the public API. The model copies all entries for each commit, and must stay small. */
+    private void countAndDeleteData(RecipeUse use, Quorate client, List<String> names) {
         assertThat(keys())
                 .filteredOn(key -> key.toString().matches(".*/tenant-[^/]*/.*"))
                 .as("%s: lasting entries", use.label())
                 .hasSize(FEW * lastingEntries(use));
-        keys().stream()
-                .filter(key -> key.toString().matches(".*/tenant-[^/]*"))
-                .sorted()
-                .forEach(fixture()::deleteRaw);
+        names.forEach(name -> await(delete(use, client, name)));
+    }
+
+    private static CompletableFuture<?> delete(RecipeUse use, Quorate client, String name) {
+        Admin admin = client.admin();
+        return switch (use.label()) {
+            case "semaphore", "new-semaphore", "crowd" -> admin.delete(Admin.Kind.SEMAPHORE, name);
+            case "job" -> admin.delete(Admin.Kind.JOB, name);
+            case "shards" -> admin.delete(Admin.Kind.SHARDS, name);
+            case "service" -> admin.delete(Admin.Kind.SERVICE, name);
+            case "counter" -> admin.delete(Admin.Kind.ATOMIC_LONG, name);
+            case "value" -> admin.delete(Admin.Kind.ATOMIC_VALUE, name);
+            case "ids" -> admin.delete(Admin.Kind.ID_GENERATOR, name);
+            case "config", "publish", "rollout" -> client.configPublisher(name).deleteAsync(false);
+            case "countdown" -> latch(client, name).resetAsync();
+            case "put" -> TaskQueue.builder(name).build(client).takeAsync().thenCompose(task -> task.doneAsync());
+            default -> throw new AssertionError("no call deletes the data of " + use.label());
+        };
     }
 
     private void run(RecipeUse use, Quorate client, Quorate rival, List<String> names) {
