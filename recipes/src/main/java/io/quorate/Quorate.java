@@ -288,8 +288,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Commits without blocking. The future completes on the callback executor, and fails as {@link #commit} does. To
-     * cancel it does not call the commit back.
+     * Commits without blocking. The future completes on the callback executor, and fails as {@link #commit} does.
+     * Cancelling it prevents the commit only if that was not sent yet.
      */
     public CompletableFuture<CommitResult> commitAsync(Commit commit) {
         requireNonNull(commit, "commit");
@@ -433,7 +433,9 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
         /**
          * Sets the executor that runs callbacks and completes the futures of recipes. The client never shuts it down.
-         * By default the client uses daemon threads of its own.
+         * By default the client uses daemon threads of its own. A callback that blocks then delays only the callbacks
+         * of its own recipe. Once 4,096 events wait for a listener, it misses the oldest ones, and the client logs a
+         * warning.
          */
         public Builder callbackExecutor(Executor executor) {
             callbackExecutor = Optional.of(executor);

@@ -3,25 +3,42 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Admin.Kind;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedCountDownLatch;
+import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.discovery.Endpoint;
+import io.quorate.discovery.ServiceRegistration;
 import io.quorate.embedded.session.Environment;
 import io.quorate.embedded.tree.LimitKind;
 import io.quorate.embedded.tree.TreeLimits;
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
+import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.queue.TaskQueue;
+import io.quorate.recipe.RecipeHandle;
+import io.quorate.shard.ShardOwner;
 import io.quorate.spi.SessionOptions;
+import io.quorate.support.Full;
 import io.quorate.value.ValueCodec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,12 +54,30 @@ final class WayOutTest {
     private static final Bytes LARGE = Bytes.of(new byte[1_500]);
     private static final String TEXT = "x".repeat(1_000);
 
+    private static final Set<Kind> WITH_TICKETS = Set.of(
+            Kind.LOCK,
+            Kind.READ_WRITE_LOCK,
+            Kind.LEADERSHIP,
+            Kind.GROUP,
+            Kind.BARRIER,
+            Kind.JOB,
+            Kind.SHARDS,
+            Kind.SERVICE);
+
+    private interface Use {
+        Object begin(Quorate client, String name) throws Exception;
+    }
+
     private interface Step {
         void run(Quorate client, int number) throws Exception;
     }
 
     /** A way to use up a limit one step at a time, and to take each step back. */
-    private record Row(String name, Step add, Step remove) {
+    private record Row(String name, Step add, Step remove, boolean isSlow) {
+        Row(String name, Step add, Step remove) {
+            this(name, add, remove, false);
+        }
+
         @Override
         public String toString() {
             return name;
@@ -55,11 +90,13 @@ final class WayOutTest {
     private static List<Row> rows(LimitKind limit) {
         return switch (limit) {
             case TOTAL_BYTES ->
-                List.of(tasks(SMALL), tasks(LARGE), deletedTasks(), configs(), latches(), values(), locks());
-            case NODES -> List.of(tasks(SMALL), tasks(LARGE), deletedTasks(), configs(), latches(), locks());
+                Stream.concat(rowsOf(kind -> true).stream(), Stream.of(values()))
+                        .toList();
+            case NODES -> rowsOf(kind -> true);
             // A queue is full long before this limit: see fullQueueLeavesRoomForTheTicketsOfConsumers.
-            case CHILDREN -> List.of(configs(), latches(), locks());
-            case EPHEMERALS, EPHEMERAL_PATH_BYTES -> List.of(locks());
+            // The audit records of overrides would reach the small limit of this test, but never the real one.
+            case CHILDREN -> rowsOf(kind -> kind != Kind.TASK_QUEUE && kind != Kind.CIRCUIT_BREAKER);
+            case EPHEMERALS, EPHEMERAL_PATH_BYTES -> rowsOf(WITH_TICKETS::contains);
             // See closedClientMakesRoomForANewOne: at this limit, there is no new client.
             case SESSIONS -> List.of();
             // These limit a single request, so nothing accumulates.
@@ -69,9 +106,135 @@ final class WayOutTest {
         };
     }
 
-    static Stream<Arguments> cases() {
+    private static List<Row> rowsOf(Predicate<Kind> filter) {
+        return Stream.of(Kind.values())
+                .filter(filter)
+                .flatMap(WayOutTest::recipeRows)
+                .toList();
+    }
+
+    /** Does not compile if a recipe has no row. */
+    private static Stream<Row> recipeRows(Kind kind) {
+        return switch (kind) {
+            case TASK_QUEUE -> Stream.of(tasks(SMALL), tasks(LARGE), deletedTasks());
+            case CONFIG -> Stream.of(configs());
+            case LATCH -> Stream.of(latches());
+            case LOCK -> Stream.of(locks());
+            case CIRCUIT_BREAKER -> Stream.of(breakers());
+            case READ_WRITE_LOCK ->
+                names(
+                        kind,
+                        (client, name) -> client.readWriteLock(name).readLock().acquire(PATIENCE));
+            case SEMAPHORE ->
+                names(kind, (client, name) -> client.semaphore(name).compareAndSetPermits(1, 2));
+            case ATOMIC_LONG ->
+                names(kind, (client, name) -> client.atomicLong(name).addAndGet(1));
+            case ATOMIC_VALUE ->
+                names(
+                        kind,
+                        (client, name) ->
+                                client.atomicValue(name, ValueCodec.text(), "").updateAndGet(old -> TEXT));
+            case ID_GENERATOR ->
+                names(kind, (client, name) -> client.idGenerator(name).next());
+            case BARRIER ->
+                names(
+                        kind,
+                        (client, name) -> DistributedBarrier.of(client, name, 1).enter(PATIENCE));
+            case GROUP ->
+                names(
+                        kind,
+                        (client, name) -> working(
+                                client.joinGroup(name, SMALL), it -> it.joined().isPresent()));
+            case SERVICE -> names(kind, WayOutTest::register);
+            case LEADERSHIP -> names(kind, WayOutTest::lead);
+            case JOB -> names(kind, WayOutTest::schedule);
+            case SHARDS -> names(kind, WayOutTest::serve);
+        };
+    }
+
+    /** Returns a row that uses a new name in each step, and later closes and deletes it. */
+    private static Stream<Row> names(Kind kind, Use use) {
+        // Long names reach the limits in fewer steps.
+        String prefix = "n".repeat(200);
+        List<Object> handles = new ArrayList<>();
+        return Stream.of(new Row(
+                kind.name(),
+                (client, n) -> handles.add(use.begin(client, prefix + handles.size())),
+                (client, n) -> {
+                    if (handles.get(n) instanceof RecipeHandle recipe) {
+                        recipe.closeAsync().get();
+                    } else if (handles.get(n) instanceof LockLease lease) {
+                        lease.closeAsync().get();
+                    }
+                    client.admin().delete(kind, prefix + n).get();
+                },
+                true));
+    }
+
+    /** Waits until a recipe works, or throws the failure that it reports. */
+    private static <T extends RecipeHandle> T working(T recipe, Predicate<T> works) throws Exception {
+        Optional<Throwable> failure = Awaitility.await(recipe + " works or reports a failure")
+                .atMost(PATIENCE)
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .until(recipe::lastFailure, last -> last.isPresent() || works.test(recipe));
+        if (failure.isPresent()) {
+            recipe.closeAsync().get();
+            throw new IllegalStateException(failure.get());
+        }
+        return recipe;
+    }
+
+    private static RecipeHandle register(Quorate client, String name) throws Exception {
+        return working(
+                ServiceRegistration.builder(name, new Endpoint("localhost", 80))
+                        .drainTime(Duration.ZERO)
+                        .start(client),
+                it -> it.registered().isPresent());
+    }
+
+    private static RecipeHandle lead(Quorate client, String name) throws Exception {
+        LeaderLatch latch = client.leaderLatch(name);
+        latch.start();
+        return working(latch, LeaderLatch::hasLeadership);
+    }
+
+    private static RecipeHandle schedule(Quorate client, String name) throws Exception {
+        ScheduledJob job = ScheduledJob.builder(name, Schedule.every(Duration.ofDays(1)))
+                .clock(() -> Instant.ofEpochSecond(1))
+                .task(run -> {})
+                .build(client);
+        job.start();
+        return working(job, it -> it.viewAsync().join().nextDueAt().isPresent());
+    }
+
+    private static RecipeHandle serve(Quorate client, String name) throws Exception {
+        ShardOwner owner = ShardOwner.builder(name, 1)
+                .task(shard -> new CompletableFuture<>().get())
+                .build(client);
+        owner.start();
+        return working(owner, it -> !it.shards().isEmpty());
+    }
+
+    private static Row breakers() {
+        CircuitBreaker.ManualOverride open = CircuitBreaker.ManualOverride.forcedOpen("a test", Duration.ofDays(1));
+        return new Row(
+                "breakers",
+                (client, n) -> client.circuitBreaker("b" + n).override(open),
+                (client, n) -> client.circuitBreaker("b" + n).clearOverride());
+    }
+
+    static Stream<Arguments> quickCases() {
+        return cases(row -> !row.isSlow());
+    }
+
+    static Stream<Arguments> slowCases() {
+        return cases(Row::isSlow);
+    }
+
+    private static Stream<Arguments> cases(Predicate<Row> filter) {
         return Stream.of(LimitKind.values())
-                .flatMap(limit -> rows(limit).stream().map(row -> Arguments.of(limit, row)));
+                .flatMap(limit -> rows(limit).stream().filter(filter).map(row -> Arguments.of(limit, row)));
     }
 
     private static TaskQueue queue(Quorate client) {
@@ -130,8 +293,15 @@ final class WayOutTest {
                 (client, n) -> held.get(n).closeAsync().get());
     }
 
+    @Full
     @ParameterizedTest
-    @MethodSource("cases")
+    @MethodSource("slowCases")
+    void deletedNamesMakeRoomForANewOne(LimitKind limit, Row row) throws Exception {
+        newClientTakesBackWhatFilledALimit(limit, row);
+    }
+
+    @ParameterizedTest
+    @MethodSource("quickCases")
     void newClientTakesBackWhatFilledALimit(LimitKind limit, Row row) throws Exception {
         EmbeddedEnsemble ensemble = start(limit);
         Quorate first = open(ensemble);

@@ -115,7 +115,8 @@ public interface CircuitBreaker {
      */
     static CompletableFuture<Void> connect(RecipeHost host) {
         try {
-            return host.context().onCallbackExecutor(BreakerRegistry.of(host).connect());
+            return host.context()
+                    .onCallbackExecutor(BreakerRegistry.of(host).connect().copy());
         } catch (SessionClosedException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -34,11 +34,11 @@ final class Overrides {
     }
 
     CompletableFuture<Void> setAsync(ManualOverride override) {
-        return context.onCallbackExecutor(update(overriding(override)).thenAccept(done -> {}));
+        return context.completionOf(update(overriding(override)));
     }
 
     CompletableFuture<Void> clearAsync() {
-        return context.onCallbackExecutor(update(SharedState::withoutOverride).thenAccept(done -> {}));
+        return context.completionOf(update(SharedState::withoutOverride));
     }
 
     void set(ManualOverride override) throws InterruptedException {

@@ -87,8 +87,7 @@ final class StoredPublisher implements ConfigPublisher {
                 toString(), task -> CallbackExecutor.complete(context.callbackExecutor()::executeNow, task));
         CompletableFuture<Publication> rollout = run(new PublisherCall(), rollOut(update, plan, callbacks));
         // The result follows the last line of progress.
-        return cancelling(
-                rollout, context.onCallbackExecutor(rollout.whenCompleteAsync((done, failure) -> {}, callbacks)));
+        return context.onCallbackExecutor(rollout, rollout.whenCompleteAsync((done, failure) -> {}, callbacks));
     }
 
     @Override
@@ -232,13 +231,7 @@ final class StoredPublisher implements ConfigPublisher {
     }
 
     private <R> CompletableFuture<R> later(Operation<R> operation) {
-        CompletableFuture<R> running = run(new PublisherCall(), operation);
-        return cancelling(running, context.onCallbackExecutor(running));
-    }
-
-    private static <R> CompletableFuture<R> cancelling(CompletableFuture<R> running, CompletableFuture<R> result) {
-        result.whenComplete((value, failure) -> running.cancel(false));
-        return result;
+        return context.onCallbackExecutor(run(new PublisherCall(), operation));
     }
 
     private <R> R await(String verb, Duration extra, Operation<R> operation) throws InterruptedException {

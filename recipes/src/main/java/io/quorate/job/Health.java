@@ -26,6 +26,7 @@ final class Health {
     private static final Duration ALONE_WITHIN = Duration.ofMinutes(1);
 
     private volatile @Nullable Throwable lastFailure;
+    private volatile @Nullable Throwable refusal;
     private long failedToken;
     private int runsToYield;
     private int runsYielded;
@@ -45,6 +46,11 @@ final class Health {
         failedToken = token;
         runsToYield = runsToYield == 0 ? FIRST_YIELD : Math.min(LONGEST_YIELD, runsToYield * 4);
         runsYielded = 0;
+    }
+
+    /** Sets why the backend refuses the entry of the job; {@code null} once the instance no longer repeats a write. */
+    void setRefusal(@Nullable Throwable cause) {
+        refusal = cause;
     }
 
     /** Returns whether the instance should give up the term that has just begun. */
@@ -71,8 +77,8 @@ final class Health {
         return true;
     }
 
-    /** Returns the failure of the task on this instance, unless it has succeeded here since. */
+    /** Returns the refusal, or else the failure of the task on this instance, unless it has succeeded here since. */
     Optional<Throwable> lastFailure() {
-        return Optional.ofNullable(lastFailure);
+        return Optional.ofNullable(refusal).or(() -> Optional.ofNullable(lastFailure));
     }
 }

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -67,9 +68,16 @@ final class JobEntry {
         Watcher<SeenEntry> started =
                 CachingWatcher.start(context.forParts(), "scheduled job", name, key, new SeenEntry.Follower());
         watcher = started;
+        // Changes become one while the user's code blocks the executor.
+        AtomicBoolean isPending = new AtomicBoolean();
         started.onChange(change -> {
             known = true;
-            serialExecutor.execute(onChange);
+            if (isPending.compareAndSet(false, true)) {
+                serialExecutor.execute(() -> {
+                    isPending.set(false);
+                    onChange.run();
+                });
+            }
         });
     }
 

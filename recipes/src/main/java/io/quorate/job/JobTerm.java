@@ -213,7 +213,10 @@ final class JobTerm {
         timer.cancel();
         if (decision == null) {
             failed(failure, this::lookNow);
-        } else if (decision.run().isPresent()) {
+            return;
+        }
+        job.health().setRefusal(null);
+        if (decision.run().isPresent()) {
             begin(decision, decision.run().get());
         } else if (hasToLookAgain) {
             lookNow();
@@ -341,6 +344,7 @@ final class JobTerm {
         if (!term.isHeld()) {
             finish(null);
         } else if (cause instanceof BackendUnavailableException) {
+            job.health().setRefusal(cause);
             timer.set(RETRY_DELAY, again);
         } else {
             finish(
@@ -351,6 +355,7 @@ final class JobTerm {
     }
 
     private void finish(@Nullable Throwable failure) {
+        job.health().setRefusal(null);
         isOver = true;
         isBusy = true;
         timer.cancel();

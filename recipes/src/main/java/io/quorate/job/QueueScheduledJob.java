@@ -68,8 +68,8 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
         this.standby = new Standby(job, () -> term != null && term.isActive());
         this.election = LeaderElection.builder(name)
                 .partOf(KIND, queue)
-                .asyncTask(leadership ->
-                        CompletableFuture.completedFuture(leadership).thenComposeAsync(this::lead, executor))
+                .asyncTask(this::lead)
+                .startOn(executor)
                 .closeTimeout(Collections.max(List.of(settings.closeTimeout(), SHORTEST_TERM_TIMEOUT)))
                 .finishOnClose(true)
                 .build(context.forParts());
@@ -165,16 +165,18 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     @Override
     public void runNow() throws InterruptedException {
-        change(this::request, "the request for a run of " + this);
+        change(requesting(), "the request for a run of " + this);
     }
 
     @Override
     public CompletableFuture<Void> runNowAsync() {
-        return changeAsync(this::request);
+        return changeAsync(requesting());
     }
 
-    private JobRecord request(JobRecord record) {
-        return record.requestedAt().isPresent() ? record : record.withRequest(Optional.of(job.now()));
+    /** Reads the user's clock on the caller's thread, because the change runs on the event loop. */
+    private UnaryOperator<JobRecord> requesting() {
+        Instant now = job.now();
+        return record -> record.requestedAt().isPresent() ? record : record.withRequest(Optional.of(now));
     }
 
     @Override
@@ -194,15 +196,20 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     @Override
     public void resume() throws InterruptedException {
-        change(this::resumed, "the end of the pause of " + this);
+        change(resuming(), "the end of the pause of " + this);
     }
 
     @Override
     public CompletableFuture<Void> resumeAsync() {
-        return changeAsync(this::resumed);
+        return changeAsync(resuming());
     }
 
-    private JobRecord resumed(JobRecord record) {
+    private UnaryOperator<JobRecord> resuming() {
+        Instant now = job.now();
+        return record -> resumed(record, now);
+    }
+
+    private static JobRecord resumed(JobRecord record, Instant now) {
         if (record.pause().isEmpty()) {
             return record;
         }
@@ -210,7 +217,6 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
         if (!record.hasBegun()) {
             return next;
         }
-        Instant now = job.now();
         return now.isAfter(record.decidedUntil()) ? next.resumed(now) : next;
     }
 
@@ -229,7 +235,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
         } catch (SessionClosedException | IllegalStateException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return job.context().onCallbackExecutor(job.entry().change(change).thenApply(done -> null));
+        return job.context().completionOf(job.entry().change(change));
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,9 @@ public interface LeaderElection extends Candidate {
 
         @Nullable
         Key queue;
+
+        @Nullable
+        Executor starter;
 
         @Nullable
         LeaseTask<? super Leadership> task;
@@ -175,7 +179,7 @@ public interface LeaderElection extends Candidate {
 
         /**
          * Sets the pause after a task has returned or failed, or an attempt to join the queue has failed. Each further
-         * failure doubles it.
+         * failure doubles it, and so does each further step-down in the first second of a term.
          *
          * @param first positive; 100 ms by default
          * @param longest at least the first; 10 seconds by default
@@ -195,6 +199,13 @@ public interface LeaderElection extends Candidate {
         public Builder partOf(String kind, Key queue) {
             this.kind = requireNonNull(kind, "kind");
             this.queue = requireNonNull(queue, "queue");
+            return this;
+        }
+
+        /** Sets the executor that calls the {@link #asyncTask}, in place of the one that runs the listeners. */
+        @ForAuthors
+        public Builder startOn(Executor executor) {
+            this.starter = requireNonNull(executor, "executor");
             return this;
         }
 

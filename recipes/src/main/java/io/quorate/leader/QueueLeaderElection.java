@@ -2,6 +2,7 @@ package io.quorate.leader;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.internal.UserCode;
@@ -21,6 +22,7 @@ import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -37,8 +39,12 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     /** How long a task that has used up its close timeout gets to react to the request to stop. */
     private static final Duration LAST_TIMEOUT = Duration.ofSeconds(1);
 
+    /** A task that steps down within this time has probably done no work, so the pauses grow as after a failure. */
+    private static final Duration SHORT_TERM = Duration.ofSeconds(1);
+
     private final @Nullable LeaseTask<? super Leadership> task;
     private final @Nullable AsyncLeaseTask<? super Leadership> asyncTask;
+    private final Executor starter;
     private final Requeue requeue;
     private final Duration stopGrace;
     private final Duration closeTimeout;
@@ -64,13 +70,16 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     private static final class Run {
 
         final Term term;
+        final long electedNanos;
         volatile boolean hasBegun;
         volatile @Nullable Throwable failure;
+        boolean hasSteppedDownEarly;
         boolean isStopping;
         boolean isTermOver;
         boolean isTaskOver;
 
-        Run(Term term) {
+        Run(Term term, long electedNanos) {
+            this.electedNanos = electedNanos;
             this.term = term;
         }
     }
@@ -84,6 +93,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
                 builder.settings);
         this.task = builder.task;
         this.asyncTask = builder.asyncTask;
+        this.starter = builder.starter != null ? builder.starter : callbacks();
         this.requeue = builder.requeue;
         this.stopGrace = stopGrace(builder.stopGrace, context.sessionOptions().timeout());
         this.closeTimeout = builder.closeTimeout;
@@ -121,7 +131,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
             term.release();
             return;
         }
-        Run run = new Run(term);
+        Run run = new Run(term, context().ticker().nanos());
         current = run;
         beginTerm(term);
         startTask(run).whenComplete((done, thrown) -> {
@@ -139,10 +149,25 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
                 blocking.run(term);
             });
         }
-        run.hasBegun = true;
-        return CompletableFuture.completedFuture(run.term)
-                .thenComposeAsync(
-                        term -> UserCode.task(() -> requireNonNull(asyncTask).run(term)), callbacks());
+        CompletableFuture<Term> start = new CompletableFuture<>();
+        CompletableFuture<?> end = start.thenCompose(term -> {
+            run.hasBegun = true;
+            return UserCode.task(() -> requireNonNull(asyncTask).run(term));
+        });
+        // A leader whose task cannot start must leave the work to the others.
+        Duration timeout = context().operationTimeout();
+        Subscription timer = context()
+                .schedule(
+                        timeout,
+                        () -> start.completeExceptionally(new TimeoutExceededException(
+                                "starting the task of " + this,
+                                timeout,
+                                "a callback blocks, or the callback executor is too busy")));
+        starter.execute(() -> {
+            timer.close();
+            start.complete(run.term);
+        });
+        return end;
     }
 
     /** Returns the failure of a task, or {@code null} if the task has only obeyed the request to stop. */
@@ -167,6 +192,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         serialExecutor().execute(() -> {
             Run run = current;
             if (run != null && run.term == term) {
+                run.hasSteppedDownEarly |= context().ticker().nanos() - run.electedNanos < SHORT_TERM.toNanos();
                 stop(run);
             }
         });
@@ -239,15 +265,29 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
             stopped.complete(!isAbandoned);
         } else if (!run.hasBegun || !isLastTerm(failure)) {
             setLastFailure(failure);
-            if (failure == null) {
+            boolean backsOff = failure != null || run.hasSteppedDownEarly;
+            if (!backsOff) {
                 pauses.reset();
             }
             // Also after a success: a task may return at once, again and again.
-            candidacy.enterAfter(failure == null ? firstDelay : pauses.next());
+            enterAgain(run, backsOff ? pauses.next() : firstDelay);
         } else if (failure != null) {
             fail(failure);
         } else {
             closeAsync();
+        }
+    }
+
+    /** Joins the queue after a pause, but not while blocked code would keep the next task from starting. */
+    private void enterAgain(Run last, Duration pause) {
+        if (asyncTask == null || (last.hasBegun && !hanging.contains(last))) {
+            candidacy.enterAfter(pause);
+        } else {
+            starter.execute(() -> serialExecutor().execute(() -> {
+                if (!isLeaving) {
+                    candidacy.enterAfter(pause);
+                }
+            }));
         }
     }
 

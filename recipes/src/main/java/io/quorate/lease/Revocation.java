@@ -9,6 +9,7 @@ import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.Fields;
+import io.quorate.recipe.Listeners;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
@@ -65,8 +66,7 @@ record Revocation(long upTo, String requestedBy, String reason) {
 
         private final Session session;
         private final Ticket ticket;
-        private final Executor executor;
-        private final Consumer<LockLease.RevocationRequest> callback;
+        private final Listeners<LockLease.RevocationRequest> latest;
         private @Nullable Subscription watch;
         private boolean hasWarned;
         private volatile boolean closed;
@@ -74,8 +74,12 @@ record Revocation(long upTo, String requestedBy, String reason) {
         HolderWatch(Session session, Ticket ticket, Executor executor, Consumer<LockLease.RevocationRequest> callback) {
             this.session = session;
             this.ticket = ticket;
-            this.executor = executor;
-            this.callback = callback;
+            this.latest = new Listeners<>("the holder of " + ticket.queue(), executor);
+            latest.add(request -> {
+                if (!closed) {
+                    callback.accept(request);
+                }
+            });
         }
 
         /** Begins to watch. On the event loop. */
@@ -117,15 +121,8 @@ record Revocation(long upTo, String requestedBy, String reason) {
         private void deliver(Entry entry) {
             of(entry.value())
                     .filter(request -> request.upTo() >= ticket.revision())
-                    .ifPresent(request -> {
-                        LockLease.RevocationRequest received = new LockLease.RevocationRequest(
-                                request.requestedBy(), request.reason(), entry.createdAt());
-                        executor.execute(() -> {
-                            if (!closed) {
-                                callback.accept(received);
-                            }
-                        });
-                    });
+                    .ifPresent(request -> latest.setState(new LockLease.RevocationRequest(
+                            request.requestedBy(), request.reason(), entry.createdAt())));
         }
 
         @Override

@@ -113,7 +113,7 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
     @Override
     public CompletableFuture<Void> setPermitsAsync(int permits) {
         refuseNegative(permits);
-        return context.onCallbackExecutor(changing(OptionalInt.empty(), permits).thenAccept(done -> {}));
+        return context.completionOf(changing(OptionalInt.empty(), permits));
     }
 
     @Override

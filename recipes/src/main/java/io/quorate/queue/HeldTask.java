@@ -220,7 +220,7 @@ final class HeldTask extends ForwardingLease implements TaskLease {
 
     @Override
     public CompletableFuture<Void> doneAsync() {
-        return context.onCallbackExecutor(finishing(List.of(), List.of()).thenApply(done -> null));
+        return context.completionOf(finishing(List.of(), List.of()));
     }
 
     @Override

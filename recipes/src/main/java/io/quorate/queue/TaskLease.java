@@ -42,7 +42,10 @@ public interface TaskLease extends Lease, AutoCloseable {
      */
     void done() throws InterruptedException;
 
-    /** Removes the task as {@link #done()} does, without blocking. The future completes on the callback executor. */
+    /**
+     * Removes the task as {@link #done()} does, without blocking. The future completes on the callback executor. If you
+     * cancel it, the task may remain, so close the lease.
+     */
     CompletableFuture<Void> doneAsync();
 
     /**

@@ -89,7 +89,7 @@ public interface TaskQueue {
 
     /**
      * Adds a task as {@link #put} does, without blocking. The future completes on the callback executor. Cancelling it
-     * does not remove the task.
+     * prevents the addition only if that was not sent yet.
      *
      * <p>Two tasks can change places if the second one is put before the first future has completed.
      */

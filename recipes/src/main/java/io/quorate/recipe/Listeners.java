@@ -6,9 +6,12 @@ import io.quorate.ForAuthors;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,11 +34,16 @@ public final class Listeners<E> {
 
     private static final Logger log = EscapingLogger.of(Listeners.class);
 
+    private static final int MAX_WAITING = 4096;
+
     private final String description;
     private final Executor executor;
     private final List<Registration> registrations = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable E> state = new AtomicReference<>();
     private final AtomicBoolean isDeliveryPending = new AtomicBoolean();
+    private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger waiting = new AtomicInteger();
+    private volatile boolean isDropping;
     private volatile boolean isComplete;
 
     /**
@@ -66,16 +74,39 @@ public final class Listeners<E> {
     public Subscription add(Consumer<? super E> listener, E first) {
         Registration registration = new Registration(listener);
         registrations.add(registration);
-        executor.execute(() -> registration.deliver(first));
+        submit(() -> registration.deliver(first));
         return registration;
     }
 
-    /** Delivers an event to the listeners that are registered now. None is skipped, so keep events rare. */
+    /**
+     * Delivers an event to the listeners that are registered now. If 4,096 events wait for a blocked listener, each
+     * further one replaces the oldest, with a warning in the log.
+     */
     public void notify(E event) {
         if (!registrations.isEmpty()) {
             List<Registration> receivers = List.copyOf(registrations);
-            executor.execute(() -> receivers.forEach(receiver -> receiver.deliver(event)));
+            submit(() -> receivers.forEach(receiver -> receiver.deliver(event)));
         }
+    }
+
+    private void submit(Runnable delivery) {
+        events.add(delivery);
+        if (waiting.incrementAndGet() <= MAX_WAITING) {
+            executor.execute(() -> takeOldest().run());
+            return;
+        }
+        takeOldest();
+        if (!isDropping) {
+            isDropping = true;
+            log.warn("A callback of {} blocks or is too slow; its listeners miss the oldest events", description);
+        }
+    }
+
+    private Runnable takeOldest() {
+        if (waiting.decrementAndGet() == 0) {
+            isDropping = false;
+        }
+        return events.remove();
     }
 
     /** Replaces the state. A slow listener skips states, and always receives the latest one. */

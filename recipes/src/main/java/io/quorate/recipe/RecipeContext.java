@@ -156,10 +156,23 @@ public interface RecipeContext extends RecipeHost {
     /**
      * Returns a future that completes as the given one does, but on the callback executor, and without the wrappers
      * that dependent stages put around a failure. If the executor refuses, it completes in the call.
+     *
+     * @param operation is cancelled if the user completes the result first, as {@code cancel} and {@code orTimeout} do.
+     *     Pass a {@linkplain CompletableFuture#copy() copy} of a shared future
      */
-    default <T extends @Nullable Object> CompletableFuture<T> onCallbackExecutor(CompletableFuture<T> future) {
+    default <T extends @Nullable Object> CompletableFuture<T> onCallbackExecutor(CompletableFuture<T> operation) {
+        return onCallbackExecutor(operation, operation);
+    }
+
+    /**
+     * Like {@link #onCallbackExecutor(CompletableFuture)}, but returns the outcome of a stage that depends on the
+     * operation. Cancelling that stage alone would not stop the operation.
+     */
+    default <T extends @Nullable Object> CompletableFuture<T> onCallbackExecutor(
+            CompletableFuture<?> operation, CompletableFuture<T> outcome) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        future.whenComplete((value, failure) -> CallbackExecutor.complete(callbackExecutor()::executeNow, () -> {
+        result.whenComplete((value, failure) -> operation.cancel(false));
+        outcome.whenComplete((value, failure) -> CallbackExecutor.complete(callbackExecutor()::executeNow, () -> {
             if (failure == null) {
                 result.complete(value);
             } else {
@@ -167,6 +180,11 @@ public interface RecipeContext extends RecipeHost {
             }
         }));
         return result;
+    }
+
+    /** Like {@link #onCallbackExecutor(CompletableFuture)}, but drops the value of the operation. */
+    default CompletableFuture<Void> completionOf(CompletableFuture<?> operation) {
+        return onCallbackExecutor(operation, operation.thenRun(() -> {}));
     }
 
     /** Returns the client's clock for durations, which is virtual in a simulation. */

@@ -144,10 +144,7 @@ public final class Update<T> {
         }
         CompletableFuture<?> sent = context.call(
                 session -> action == null ? session.commit(commit.build()) : action.commit(session, commit.build()));
-        if (action != null) {
-            // The caller may give up while the action reads the audit log.
-            outcome.whenComplete((done, failure) -> sent.cancel(false));
-        }
+        outcome.whenComplete((done, failure) -> sent.cancel(false));
         return sent.thenRun(() -> outcome.complete(result)).exceptionallyCompose(Failures.ifOutdated(() -> {
             repeat.accept(mode);
             return CompletableFuture.completedFuture(null);

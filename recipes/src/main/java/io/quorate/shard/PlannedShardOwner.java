@@ -135,7 +135,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
         if (isJoining()) {
             return RecipeState.JOINING;
         }
-        return failures().isEmpty() ? RecipeState.ACTIVE : RecipeState.DEGRADED;
+        return failures().isEmpty() && planner.refusal().isEmpty() ? RecipeState.ACTIVE : RecipeState.DEGRADED;
     }
 
     private boolean isJoining() {
@@ -147,7 +147,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
         return Optional.<Throwable>ofNullable(mismatch)
                 .or(() -> isJoining()
                         ? membership.lastFailure().or(() -> Optional.ofNullable(watchFailure))
-                        : failures().values().stream().findFirst());
+                        : failures().values().stream().findFirst().or(planner::refusal));
     }
 
     @Override

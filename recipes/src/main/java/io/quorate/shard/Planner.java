@@ -76,6 +76,7 @@ final class Planner {
     private boolean isClosed;
     private boolean isCommitting;
     private boolean isMoving;
+    private volatile @Nullable Throwable refusal;
 
     /**
      * Creates a planner that is idle until {@link #changed}.
@@ -137,7 +138,13 @@ final class Planner {
         }
     }
 
+    /** Returns why this member cannot write the next plan. Any thread may call it. */
+    Optional<Throwable> refusal() {
+        return Optional.ofNullable(refusal);
+    }
+
     void close() {
+        refusal = null;
         timer.cancel();
         vacancyTimer.cancel();
         settlingTimer.cancel();
@@ -178,6 +185,8 @@ final class Planner {
             commit(next);
         } else if (reservations.isCheckpointDue()) {
             commit(next);
+        } else {
+            refusal = null;
         }
     }
 
@@ -248,6 +257,7 @@ final class Planner {
                 .whenComplete((result, failure) -> serialExecutor.execute(() -> {
                     isCommitting = false;
                     if (isClosed || failure == null || Failures.of(failure) instanceof CommitFailedException) {
+                        refusal = null;
                         // Another member was faster, or the next moves can follow.
                         changed();
                     } else {
@@ -255,6 +265,7 @@ final class Planner {
                                 "The plan for the shards of '{}' could not be written, and is tried again: {}",
                                 name,
                                 failure);
+                        refusal = Failures.of(failure);
                         timer.set(RETRY_DELAY, this::replan);
                     }
                 }));

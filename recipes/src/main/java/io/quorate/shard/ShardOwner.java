@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Two states need attention, and {@link #lastFailure()} gives their reason:
  *
  * <ul>
- *   <li>{@link RecipeState#DEGRADED}: the instance cannot serve some shards, see {@link #failures()}.
+ *   <li>{@link RecipeState#DEGRADED}: the instance cannot serve some shards, see {@link #failures()}, or the backend
+ *       refuses the plan.
  *   <li>{@link RecipeState#FAILED}: the instance serves no shards, because the service has another number of them. It
  *       takes over once all instances with that number have been gone for a session timeout, and their return graces
  *       have passed.

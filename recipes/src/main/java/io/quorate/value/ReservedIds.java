@@ -76,12 +76,7 @@ final class ReservedIds implements IdGenerator {
     public CompletableFuture<Long> nextAsync() {
         // On a closed client a reservation fails, and says why.
         CompletableFuture<Long> id = context.isClosed() ? source.reserve() : request();
-        if (id.isDone()) {
-            return id;
-        }
-        CompletableFuture<Long> result = context.onCallbackExecutor(id);
-        result.whenComplete((value, failure) -> id.cancel(false));
-        return result;
+        return id.isDone() ? id : context.onCallbackExecutor(id);
     }
 
     private CompletableFuture<Long> request() {

@@ -40,6 +40,6 @@ final class StoredLong extends StoredValue<Long> implements DistributedAtomicLon
 
     @Override
     public CompletableFuture<Long> addAndGetAsync(long delta) {
-        return cancellable(additions.add(new Additions.Addition(delta)));
+        return context.onCallbackExecutor(additions.add(new Additions.Addition(delta)));
     }
 }

@@ -131,9 +131,11 @@ class StoredValue<T> implements AtomicValue<T> {
 
     @Override
     public CompletableFuture<Boolean> compareAndSetAsync(Versioned<T> expected, T value) {
-        return context.onCallbackExecutor(committing(change(expected, value))
-                .thenApply(done -> true)
-                .exceptionallyCompose(Failures.ifOutdated(() -> CompletableFuture.completedFuture(false))));
+        CompletableFuture<CommitResult> commit = committing(change(expected, value));
+        return context.onCallbackExecutor(
+                commit,
+                commit.thenApply(done -> true)
+                        .exceptionallyCompose(Failures.ifOutdated(() -> CompletableFuture.completedFuture(false))));
     }
 
     // Not RecipeContext.update: the function runs on the caller's thread, and a timeout must say whether a commit was
@@ -170,17 +172,10 @@ class StoredValue<T> implements AtomicValue<T> {
     @Override
     public CompletableFuture<T> updateAndGetAsync(UnaryOperator<T> update) {
         requireNonNull(update, "update");
-        return cancellable(Update.run(context, key, context.callbackExecutor(), entry -> {
+        return context.onCallbackExecutor(Update.run(context, key, context.callbackExecutor(), entry -> {
             T after = update.apply(state(entry).value());
             return Update.put(encode(after), after);
         }));
-    }
-
-    /** Returns a future for the user that completes on the callback executor and passes a cancellation on. */
-    final <R> CompletableFuture<R> cancellable(CompletableFuture<R> operation) {
-        CompletableFuture<R> result = context.onCallbackExecutor(operation);
-        result.whenComplete((value, failure) -> operation.cancel(false));
-        return result;
     }
 
     @Override

@@ -128,4 +128,19 @@ final class ListenersTest {
             task.run();
         }
     }
+
+    @Test
+    void blockedListenerLosesOnlyTheOldestEvents() {
+        listeners.add(calls::add, "0");
+        for (int event = 1; event < 5_000; event++) {
+            listeners.notify("" + event);
+        }
+        assertThat(tasks.size()).isEqualTo(4_096);
+
+        runAll();
+        listeners.notify("next");
+        runAll();
+
+        assertThat(calls).hasSize(4_097).startsWith("904", "905").endsWith("4999", "next");
+    }
 }

@@ -8,6 +8,7 @@ import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.recipe.RecipeState;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -135,5 +136,50 @@ final class ShardTaskTest extends ShardsOnModel {
             assertThat(await(operator.admin().evict(map.ownerOf("any").orElseThrow())))
                     .isTrue();
         }
+    }
+
+    @Test
+    void restartsBackOffIfEveryInstanceStepsDown() {
+        List<Shard> runs = new ArrayList<>();
+        for (String name : List.of("a", "b", "c")) {
+            host(name)
+                    .start(
+                            1,
+                            builder -> builder.task(shard -> {
+                                runs.add(shard);
+                                shard.stepDown();
+                            }));
+        }
+
+        pass(120_000);
+
+        assertThat(runs.size()).isBetween(12, 100);
+    }
+
+    @Test
+    void stepDownAfterSomeWorkRestartsWithoutBackOff() {
+        host("a").start(1);
+        for (int runs = 2; runs < 6; runs++) {
+            pass(1_500);
+            latest(0).shard().stepDown();
+            pass(180);
+            assertThat(log.of(0)).hasSize(runs);
+        }
+    }
+
+    @Test
+    void ownerIsDegradedWhileItCannotWriteThePlan() {
+        ShardHost host = host("a");
+        Throwable refusal = overloaded();
+        host.commits = CompletableFuture.failedFuture(refusal);
+        ShardOwner a = host.start(1);
+        assertThat(a.state()).isEqualTo(RecipeState.DEGRADED);
+        assertThat(a.lastFailure()).contains(refusal);
+
+        host("b").start(1);
+        pass(2_000);
+
+        assertThat(a.state()).isEqualTo(RecipeState.ACTIVE);
+        assertThat(a.lastFailure()).isEmpty();
     }
 }

@@ -152,8 +152,7 @@ public enum RecipeBug {
     /** A task that ignores its stop signal keeps its term. */
     HANGING_TASK_KEEPS_ITS_TERM(Source.ELECTION, "if (!run.isTaskOver) {", "if (isLeaving && !run.isTaskOver) {"),
     /** An election competes only once. */
-    ELECTION_DOES_NOT_STAND_AGAIN(
-            Source.ELECTION, "candidacy.enterAfter(failure == null ? firstDelay : pauses.next());", ""),
+    ELECTION_DOES_NOT_STAND_AGAIN(Source.ELECTION, "enterAgain(run, backsOff ? pauses.next() : firstDelay);", ""),
 
     // ---- after a session has expired
 

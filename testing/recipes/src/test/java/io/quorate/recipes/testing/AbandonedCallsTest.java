@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.quorate.Admin;
 import io.quorate.Bytes;
 import io.quorate.Commit;
+import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.barrier.DistributedCountDownLatch;
@@ -18,23 +19,26 @@ import io.quorate.queue.TaskQueue;
 import io.quorate.support.Gate;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Stalls the link at each request of each blocking method of {@link HandleTable}, until a timeout or an interrupt ends
- * the call. Afterwards the call sends no commit, and it has not denied a change that happened.
+ * Stalls the link at each request of each blocking or asynchronous method of {@link HandleTable}, until its caller
+ * gives up. Afterwards the call sends no commit, leaves no ticket, and has not denied a change that happened.
  */
 @Gate
 final class AbandonedCallsTest {
 
     private static final Duration WHILE = Duration.ofSeconds(2);
+    private static final Duration PATIENCE = Duration.ofMillis(500);
 
     /** For a pattern of calls, the pattern of the operations that do not count as their change. */
     private static final Map<String, String> EXEMPT = Map.of(
@@ -54,7 +58,10 @@ final class AbandonedCallsTest {
 
     private enum Exit {
         TIMEOUT,
-        INTERRUPT
+        INTERRUPT,
+        CANCEL,
+        /** Completes the future as {@link CompletableFuture#orTimeout} does, but in virtual time. */
+        OR_TIMEOUT
     }
 
     private final Set<String> breaches = new TreeSet<>();
@@ -64,14 +71,25 @@ final class AbandonedCallsTest {
         int cases = 0;
         for (Handle<?> row : HandleTable.rows().toList()) {
             for (Method method : row.methods()) {
-                if (blocksOnTheModel(method)) {
-                    cases += abandonEverywhere(row, method);
-                }
+                cases += abandonEverywhere(row, method);
             }
         }
 
         assertThat(breaches).isEmpty();
-        assertThat(cases).isGreaterThan(300);
+        assertThat(cases).isGreaterThan(700);
+    }
+
+    private static List<Exit> exitsOf(Method method) {
+        List<Exit> exits = new ArrayList<>();
+        if (blocksOnTheModel(method)) {
+            exits.addAll(List.of(Exit.TIMEOUT, Exit.INTERRUPT));
+        }
+        // A close must continue without its caller.
+        if (method.getReturnType() == CompletableFuture.class
+                && !method.getName().matches("(close|release|stop)Async")) {
+            exits.addAll(List.of(Exit.CANCEL, Exit.OR_TIMEOUT));
+        }
+        return exits;
     }
 
     /** Leaves out transfers, which need files and real time, and the opening of a URI. */
@@ -86,7 +104,7 @@ final class AbandonedCallsTest {
 
     private int abandonEverywhere(Handle<?> row, Method method) {
         int cases = 0;
-        for (Exit exit : Exit.values()) {
+        for (Exit exit : exitsOf(method)) {
             for (StalledLink.Holds holds : StalledLink.Holds.values()) {
                 for (int passing = 0; abandon(row, method, exit, new StalledLink(holds, passing)); passing++) {
                     cases++;
@@ -103,9 +121,11 @@ final class AbandonedCallsTest {
             Object[] arguments = model.arguments(method, handle);
             prepare(model.setup(), handle, method, arguments);
             model.time().advance(WHILE);
+            List<Key> tickets = model.tickets();
             link.arm();
             Throwable failure = call(model, exit, () -> {
                 if (SampleModel.invoke(method, handle, arguments) instanceof CompletableFuture<?> future) {
+                    giveUp(model, exit, future);
                     model.time().await(future);
                 }
             });
@@ -114,7 +134,10 @@ final class AbandonedCallsTest {
             model.time().advance(WHILE);
 
             if (hasStalled && failure != null) {
-                String what = row + "." + method.getName();
+                String what = row + "." + method.getName().replaceAll("Async$", "");
+                if (!model.time().runUntil(() -> tickets.containsAll(model.tickets()), Duration.ofMinutes(1))) {
+                    breaches.add(what + " leaves a ticket after " + exit);
+                }
                 List<Object> writes = model.writes();
                 if (hasChange(what, writes.subList(sent, writes.size()))) {
                     breaches.add(what + " commits after " + exit + ": " + writes.subList(sent, writes.size()));
@@ -129,6 +152,14 @@ final class AbandonedCallsTest {
         }
     }
 
+    private static void giveUp(SampleModel model, Exit exit, CompletableFuture<?> future) {
+        if (exit == Exit.CANCEL) {
+            model.time().after(PATIENCE, () -> future.cancel(true));
+        } else if (exit == Exit.OR_TIMEOUT) {
+            model.time().after(PATIENCE, () -> future.completeExceptionally(new TimeoutException()));
+        }
+    }
+
     private static boolean hasChange(String call, List<Object> writes) {
         return writes.stream()
                 .filter(Commit.class::isInstance)
@@ -140,7 +171,7 @@ final class AbandonedCallsTest {
 
     private static @Nullable Throwable call(SampleModel model, Exit exit, ThrowingCallable call) {
         // The late interrupt ends the calls that have no timeout.
-        Duration delay = exit == Exit.INTERRUPT ? Duration.ofMillis(500) : Duration.ofMinutes(5);
+        Duration delay = exit == Exit.INTERRUPT ? PATIENCE : Duration.ofMinutes(5);
         Subscription interrupt = model.time().after(delay, Thread.currentThread()::interrupt);
         try {
             return catchThrowable(call);
@@ -157,16 +188,23 @@ final class AbandonedCallsTest {
             if (arguments.length > 0 && arguments[0] instanceof TaskQueue.Task) {
                 arguments[0] = setup.await(queue.viewAsync()).waiting().get(0);
             }
+        } else if (handle instanceof Admin && method.getName().equals("delete")) {
+            setup.await(setup.client().atomicLong("sample").addAndGetAsync(1));
+            arguments[0] = Admin.Kind.ATOMIC_LONG;
         } else if (handle instanceof DistributedCountDownLatch latch) {
             setup.await(latch.countDownAsync("first"));
         } else if (handle instanceof ConfigPublisher publisher) {
             setup.await(publisher.publishAsync(ConfigUpdate.create().set("limit", "2")));
             setup.await(publisher.publishAsync(ConfigUpdate.create().set("limit", "3")));
-        } else if (handle instanceof ScheduledJob job && method.getName().equals("resume")) {
+        } else if (handle instanceof ScheduledJob job && method.getName().startsWith("resume")) {
             setup.await(job.pauseAsync("a test"));
         } else if (handle instanceof CircuitBreaker breaker) {
+            if (arguments.length > 0 && arguments[0] instanceof CircuitBreaker.ManualOverride) {
+                // The end of a short override would be a commit of its own.
+                arguments[0] = CircuitBreaker.ManualOverride.forcedOpen("a test", Duration.ofDays(1));
+            }
             setup.await(breaker.overrideAsync(CircuitBreaker.ManualOverride.disabled("a test", Duration.ofDays(1))));
-        } else if (handle instanceof Acquirable<?> lock && method.getName().equals("requestRevocation")) {
+        } else if (handle instanceof Acquirable<?> lock && method.getName().startsWith("requestRevocation")) {
             setup.await(lock.acquireAsync());
         }
     }

@@ -18,6 +18,7 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.lease.FencingGate;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.TicketName;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.spi.testing.VirtualTime;
 import io.quorate.testing.AlteredBackend;
@@ -75,6 +76,13 @@ final class SampleModel implements AutoCloseable {
     /** Returns each commit that was sent, and the queues of each request for tickets. */
     List<Object> writes() {
         return writes;
+    }
+
+    /** Returns the keys of the tickets of all clients. */
+    List<Key> tickets() {
+        return fixture.service().keys().stream()
+                .filter(key -> TicketName.isReserved(key.name()))
+                .toList();
     }
 
     Handle.Setup setup() {

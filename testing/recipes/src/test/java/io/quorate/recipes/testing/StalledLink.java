@@ -3,6 +3,7 @@ package io.quorate.recipes.testing;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.spi.Session;
+import io.quorate.spi.Ticket;
 import io.quorate.testing.AlteredBackend;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ final class StalledLink implements AlteredBackend.Interceptor {
         REPLIES
     }
 
-    private static final Set<String> REQUESTS = Set.of("get", "list", "snapshot", "commit");
+    private static final Set<String> REQUESTS = Set.of("get", "list", "snapshot", "commit", "enqueue", "enqueueAll");
 
     private final Holds holds;
     private final List<Runnable> held = new ArrayList<>();
@@ -64,6 +65,13 @@ final class StalledLink implements AlteredBackend.Interceptor {
             return send.get();
         }
         CompletableFuture<?> early = holds == Holds.REPLIES ? send.get() : null;
+        if (early != null) {
+            result.whenComplete((value, failure) -> {
+                if (failure != null) {
+                    early.thenAccept(reply -> removeTickets((Session) target, reply));
+                }
+            });
+        }
         held.add(() -> ((Session) target).eventLoop().execute(() -> {
             if (!result.isDone()) {
                 (early != null ? early : send.get()).whenComplete((value, failure) -> {
@@ -76,5 +84,14 @@ final class StalledLink implements AlteredBackend.Interceptor {
             }
         }));
         return result;
+    }
+
+    /** Each backend removes the tickets of a cancelled request. */
+    private static void removeTickets(Session session, Object reply) {
+        if (reply instanceof Ticket ticket) {
+            session.dequeue(ticket);
+        } else if (reply instanceof List<?> tickets) {
+            tickets.forEach(ticket -> removeTickets(session, ticket));
+        }
     }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Follows all fields of Quorate's classes, and the contents of the JDK's containers.
  */
-final class ReachableObjects {
+public final class ReachableObjects {
 
     private final Set<String> ignoredClasses;
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -35,7 +35,7 @@ final class ReachableObjects {
     }
 
     /** Counts the objects that a root refers to. Objects of the ignored classes are neither counted nor followed. */
-    static Map<String, Integer> count(Object root, Set<String> ignoredClasses) {
+    public static Map<String, Integer> count(Object root, Set<String> ignoredClasses) {
         ReachableObjects objects = new ReachableObjects(ignoredClasses);
         objects.add(root);
         while (!objects.unvisited.isEmpty()) {

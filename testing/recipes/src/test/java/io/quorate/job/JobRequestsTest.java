@@ -1,0 +1,59 @@
+package io.quorate.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.Quorate;
+import io.quorate.recipe.ModelClients;
+import io.quorate.recipe.RecipeState;
+import io.quorate.spi.EventLoop;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The writes of a job to its entry. */
+final class JobRequestsTest extends ModelClients {
+
+    private final ScheduledJob.Builder builder = ScheduledJob.builder("report", Schedule.every(MINUTE))
+            .clock(() -> Instant.ofEpochSecond(1))
+            .asyncTask(CompletableFuture::completedFuture);
+
+    @Test
+    void jobIsDegradedWhileTheBackendRefusesItsEntry() {
+        ScheduledJob job = builder.build(openAltered());
+        refuse("commit");
+        job.start();
+        settle();
+        assertThat(job.state()).isEqualTo(RecipeState.DEGRADED);
+        assertThat(job.lastFailure()).containsInstanceOf(BackendUnavailableException.class);
+
+        altered.clear();
+        time().advance(Duration.ofSeconds(1));
+
+        assertThat(job.state()).isEqualTo(RecipeState.ACTIVE);
+    }
+
+    @Test
+    void eventLoopNeverCallsTheUsersClock() {
+        // A clock that blocks there would stop all recipes of the client.
+        Quorate client = open("client");
+        EventLoop loop = session(client).eventLoop();
+        List<Boolean> onEventLoop = new ArrayList<>();
+        ScheduledJob job = builder.clock(() -> {
+                    onEventLoop.add(loop.inEventLoop());
+                    return Instant.EPOCH;
+                })
+                .build(client);
+        job.start();
+        settle();
+
+        await(job.pauseAsync("a test"));
+        await(job.resumeAsync());
+        await(job.runNowAsync());
+
+        assertThat(onEventLoop).containsOnly(false);
+    }
+}
