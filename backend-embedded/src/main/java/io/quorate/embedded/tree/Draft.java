@@ -25,7 +25,7 @@ final class Draft {
     final List<Shadowed> shadowed = new ArrayList<>(2);
     final List<NodeChange> changes = new ArrayList<>(2);
     final List<Ownership> ownerships = new ArrayList<>(0);
-    private final Growth growth = new Growth();
+    final Growth growth = new Growth();
     private final long nodesBefore;
     private final long bytesBefore;
     int maxDataBytes;
@@ -129,6 +129,11 @@ final class Draft {
     @Nullable
     Result checkGrowth() {
         return growth.check(pending, limits);
+    }
+
+    /** Returns by how many bytes the changes let the state grow; negative if it shrinks. */
+    long addedBytes() {
+        return pending.totalBytes - bytesBefore;
     }
 
     private @Nullable Result checkRoom(int position, PendingNode parent, int size) {

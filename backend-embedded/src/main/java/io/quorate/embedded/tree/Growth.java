@@ -56,18 +56,29 @@ final class Growth {
     /** Returns the refusal if the state after the whole transaction has too little room, or else {@code null}. */
     @Nullable
     Result check(Pending after, TreeLimits limits) {
-        long mostNodes = usable(limits.nodes());
+        long mostNodes = usable(limits.nodes(), freeParts());
         if (nodes > 0 && after.nodeCount > mostNodes) {
             return new Result.LimitExceeded(LimitKind.NODES, lastGrowing, mostNodes, after.nodeCount);
         }
-        long mostBytes = usable(limits.totalBytes());
+        long mostBytes = usable(limits.totalBytes(), freeParts());
         return bytes > 0 && after.totalBytes > mostBytes
                 ? new Result.LimitExceeded(LimitKind.TOTAL_BYTES, lastGrowing, mostBytes, after.totalBytes)
                 : null;
     }
 
-    private long usable(long limit) {
-        return limit - limit / PARTS * freeParts();
+    /** Returns whether the transaction adds data, other than by a small replacement. */
+    boolean addsData() {
+        return (nodes > 0 || bytes > 0) && freeParts() != FREE_AFTER_REPLACEMENT;
+    }
+
+    /** Returns whether a state is below the limits for new data. */
+    static boolean hasRoomForData(Pending state, TreeLimits limits) {
+        return state.nodeCount < usable(limits.nodes(), FREE_AFTER_NEW_DATA)
+                && state.totalBytes < usable(limits.totalBytes(), FREE_AFTER_NEW_DATA);
+    }
+
+    private static long usable(long limit, int freeParts) {
+        return limit - limit / PARTS * freeParts;
     }
 
     private int freeParts() {

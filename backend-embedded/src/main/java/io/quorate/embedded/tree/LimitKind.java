@@ -44,6 +44,11 @@ public enum LimitKind {
         return what;
     }
 
+    /** Returns whether all entries of the ensemble count for this limit. */
+    public boolean isOfWholeState() {
+        return this == NODES || this == TOTAL_BYTES;
+    }
+
     int number() {
         return number;
     }

@@ -91,6 +91,21 @@ public record TreeLimits(
                 results);
     }
 
+    /** Returns these limits with any number of nodes and bytes. */
+    TreeLimits withAnyRoom() {
+        return new TreeLimits(
+                dataBytes,
+                commitSize,
+                txnBytes,
+                children,
+                Integer.MAX_VALUE,
+                Long.MAX_VALUE,
+                sessions,
+                ephemerals,
+                ephemeralPathBytes,
+                results);
+    }
+
     private static void check(String name, long value, long bound) {
         if (value < 1 || value > bound) {
             throw new IllegalArgumentException(name + " must be between 1 and " + bound + ", but is " + value);

@@ -37,6 +37,8 @@ public final class Validator {
     private TreeLimits limits;
     private TreeLimits portLimits;
     private final Reserve reserve = new Reserve();
+    private final Overrun overrun = new Overrun();
+    private final Overrun portOverrun = new Overrun();
     private long roomBytes = Long.MAX_VALUE;
     final Pending pending;
     private final TxnCodec codec = new TxnCodec();
@@ -114,6 +116,13 @@ public final class Validator {
                 : evaluateUnnumbered((Request.Unnumbered) request, session, index, nowMillis);
     }
 
+    private void add(Draft draft) {
+        pending.add(draft);
+        boolean isOfPort = draft.session != null && SessionView.isOfPort(draft.session.opening.ownerName());
+        overrun.proposed(draft, draft.session != null && !isOfPort, limits);
+        portOverrun.proposed(draft, isOfPort, portLimits);
+    }
+
     // ---- sessions
 
     private ValidationResult evaluateOpenSession(Request.OpenSession open, long index, long nowMillis) {
@@ -145,7 +154,7 @@ public final class Validator {
         session.closedAt = index;
         sessions.remove(ByteBuffer.wrap(session.opening.password()), session.id);
         connections.remove(session.id);
-        pending.add(draft);
+        add(draft);
         pending.sessionCount--;
         reserve.closed(session.opening.ownerName());
         return new Txn.CloseSession(session.id, close.expired(), nowMillis, draft.changes);
@@ -202,6 +211,14 @@ public final class Validator {
         long operation = request.operation();
         Draft draft = new Draft(pending, limits, index, session);
         Result result = draft(request, draft);
+        if (overrun.appliesTo(result, session, limits)) {
+            draft.undo();
+            draft = new Draft(pending, limits.withAnyRoom(), index, session);
+            Result again = draft(request, draft);
+            if (again instanceof Result.Failed || (isSuccess(again) && overrun.admit(draft, limits))) {
+                result = again;
+            }
+        }
         Txn.Write write = new Txn.Write(session.id, operation, acknowledged, nowMillis, draft.changes, result);
         int size = isSuccess(result) && mayExceed(write) ? codec.encode(write).length : 0;
         if (size > limits.txnBytes()) {
@@ -213,7 +230,7 @@ public final class Validator {
             write = new Txn.Write(session.id, operation, acknowledged, nowMillis, List.of(), result);
         }
         session.record(index, operation, acknowledged, result);
-        pending.add(draft);
+        add(draft);
         return write;
     }
 
@@ -345,9 +362,15 @@ public final class Validator {
      */
     private ValidationResult evaluateBatch(Request.Batch batch, PendingSession session, long index, long nowMillis) {
         Draft draft = new Draft(pending, portLimits, index, session);
-        // Other servers may have admitted the clients to larger values than this ensemble's own.
-        draft.maxDataBytes = TreeLimits.HARD_DATA_BYTES;
-        Result failure = new BatchDraft(draft, batch.client()).add(batch.ops());
+        Result failure = draftBatch(batch, draft);
+        if (failure != null && portOverrun.appliesTo(failure, session, limits)) {
+            draft.undo();
+            draft = new Draft(pending, portLimits.withAnyRoom(), index, session);
+            Result again = draftBatch(batch, draft);
+            if (again instanceof Result.Failed || (again == null && portOverrun.admit(draft, limits))) {
+                failure = again;
+            }
+        }
         // The leader numbers the operation. No client will ask for its result again.
         long operation = session.lastOperation + 1;
         Txn.Write write =
@@ -363,8 +386,14 @@ public final class Validator {
             return new ValidationResult.Answer(lastIndex, failure == null ? Result.Done.INSTANCE : failure);
         }
         session.record(index, operation, operation - 1, Result.Done.INSTANCE);
-        pending.add(draft);
+        add(draft);
         return write;
+    }
+
+    private static @Nullable Result draftBatch(Request.Batch batch, Draft draft) {
+        // Other servers may have admitted the clients to larger values than this ensemble's own.
+        draft.maxDataBytes = TreeLimits.HARD_DATA_BYTES;
+        return new BatchDraft(draft, batch.client()).add(batch.ops());
     }
 
     // ---- reaping
@@ -393,7 +422,7 @@ public final class Validator {
         if (draft.changes.isEmpty()) {
             return new ValidationResult.Nothing();
         }
-        pending.add(draft);
+        add(draft);
         return new Txn.Reap(nowMillis, draft.changes);
     }
 

@@ -2,6 +2,7 @@ package io.quorate.embedded.zookeeper;
 
 import io.quorate.Bytes;
 import io.quorate.embedded.tree.AccessList;
+import io.quorate.embedded.tree.AdapterNodes;
 import io.quorate.embedded.tree.ChangedNode;
 import io.quorate.embedded.tree.CreateMode;
 import io.quorate.embedded.tree.MalformedDataException;
@@ -252,6 +253,13 @@ final class ClientWrite {
      * @param nodes the node behind each of them
      */
     Answer answer(Result result, List<NodeChange> changes, List<ChangedNode> nodes) {
+        if (result instanceof Result.LimitExceeded exceeded
+                && exceeded.limit().isOfWholeState()
+                && items.stream()
+                        .anyMatch(item -> AdapterNodes.contains(item.op().path()))) {
+            // This is Quorate's client. Any other one may be older than ZooKeeper 3.7, and not know the code.
+            return failed(0, ErrorCode.QUOTA_EXCEEDED);
+        }
         if (!(result instanceof Result.Done)) {
             int position = result instanceof Result.Failed failed ? failed.position() : 0;
             int error = items.get(position).error();

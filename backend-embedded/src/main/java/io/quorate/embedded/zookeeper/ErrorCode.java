@@ -21,6 +21,7 @@ final class ErrorCode {
     static final int AUTH_FAILED = -115;
     static final int NO_WATCHER = -121;
     static final int RECONFIG_DISABLED = -123;
+    static final int QUOTA_EXCEEDED = -125;
 
     private ErrorCode() {}
 
