@@ -2,7 +2,6 @@ package io.quorate.embedded;
 
 import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
-import io.quorate.embedded.transport.CommandCalls;
 import io.quorate.embedded.transport.TcpNetwork;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.MemberList;
@@ -29,6 +28,13 @@ final class AutomaticObservers {
     private static final Logger log = EscapingLogger.of(EnsembleMember.class);
 
     private static final int ROUNDS_UNTIL_ALERT = 10;
+
+    /** Sends this member's requests to the voters. */
+    interface Voters {
+
+        /** Returns the reason of a refusal, or an empty string. */
+        String askToJoin(int voter) throws IOException;
+    }
 
     private final int self;
     private final AddressPattern pattern;
@@ -62,6 +68,14 @@ final class AutomaticObservers {
     }
 
     void tick(Member member, TcpNetwork network) {
+        tick(
+                member,
+                () -> network.sendCommands(calls ->
+                        askVoters(voter -> calls.ask(voter, MemberCommands.JOIN, MemberCommands.JOIN_TIMEOUT))));
+    }
+
+    /** Handles a tick. The request must not block, and lets another thread {@link #askVoters}. */
+    void tick(Member member, Runnable joinRequest) {
         if (member.isServing()) {
             acceptedInVain.set(0);
         }
@@ -75,18 +89,18 @@ final class AutomaticObservers {
         }
         if (self > pattern.voters() && !member.isServing()) {
             try {
-                network.sendCommands(this::askVoters);
+                joinRequest.run();
             } catch (IllegalStateException e) {
                 refusal = Optional.of(String.valueOf(e.getMessage()));
             }
         }
     }
 
-    private void askVoters(CommandCalls calls) {
+    void askVoters(Voters voters) {
         List<String> reasons = new ArrayList<>();
         for (int voter = 1; voter <= pattern.voters(); voter++) {
             try {
-                String answer = calls.ask(voter, MemberCommands.JOIN, MemberCommands.JOIN_TIMEOUT);
+                String answer = voters.askToJoin(voter);
                 if (answer.isEmpty()) {
                     acceptedInVain.incrementAndGet();
                     refusal = Optional.empty();

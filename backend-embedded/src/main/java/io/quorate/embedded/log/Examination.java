@@ -280,7 +280,7 @@ final class Examination implements Closeable {
             throw new CorruptStorageException(
                     first.name, 0, reached + 1, "the log begins at record " + first.firstIndex() + ", and " + gap);
         }
-        if (newest != null && newest.lastIndex() >= first.firstIndex() - 1 && !isOfThisLog(newest)) {
+        if (newest != null && !isOfThisLog(newest)) {
             throw new CorruptStorageException(
                     Names.snapshot(newest.lastIndex()), 0, newest.lastIndex(), "it is not a snapshot of this log");
         }

@@ -82,7 +82,7 @@ final class MemberChanges {
     void request(long ticket, MemberChange change) {
         MemberList present = members();
         MemberList next = present.after(change);
-        if (next.equals(present) || change.isCompleteIn(present)) {
+        if (next.equals(present)) {
             // The sender repeats its request until the change is complete.
             return;
         }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.UUID;
 
 /** Creates the data directory of a single member with small segments. */
-final class StoppedMember {
+public final class StoppedMember {
     private static final LogLimits SMALL = new LogLimits(4096, 1024, 4096, 3, 0);
 
     private StoppedMember() {}
@@ -53,5 +53,10 @@ final class StoppedMember {
             body[i] = (byte) (seed * 31 + i * 7 + 1);
         }
         return body;
+    }
+
+    /** Salvages the files on a disk. */
+    public static void salvage(Disk disk, LogLimits limits) throws IOException {
+        new Salvage(disk, limits).run(() -> 1);
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.embedded.transport.InMemoryNetwork;
 import io.quorate.embedded.transport.Transport;
 import io.quorate.embedded.tree.Request;
 import io.quorate.embedded.tree.Txn;
+import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.ZabConfig;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -24,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** Members with real stores on simulated disks, and one session. The test's thread runs all of them, tick by tick. */
-final class SteppedEnsemble {
+public final class SteppedEnsemble {
 
     /** Stands for a mebibyte: the limits of the log are those of production, divided by 256. */
     static final int UNIT = 4 << 10;
@@ -73,7 +74,7 @@ final class SteppedEnsemble {
     private long session;
     private long operation;
 
-    SteppedEnsemble(int size) {
+    public SteppedEnsemble(int size) {
         ids = IntStream.rangeClosed(1, size).boxed().toList();
         ids.forEach(id -> nodes.put(id, new Node()));
         SimulatedDisk common = new SimulatedDisk();
@@ -100,7 +101,7 @@ final class SteppedEnsemble {
         return Objects.requireNonNull(nodes.get(id));
     }
 
-    Member member(int id) {
+    public Member member(int id) {
         return Objects.requireNonNull(members.get(id));
     }
 
@@ -112,7 +113,7 @@ final class SteppedEnsemble {
     }
 
     /** Starts all members, of which the last one leads, and opens the session. */
-    SteppedEnsemble start() {
+    public SteppedEnsemble start() {
         ids.forEach(this::start);
         until(() -> members.values().stream().allMatch(Member::isServing));
         Request open = new Request.OpenSession(new byte[Txn.OpenSession.PASSWORD_BYTES], 10_000, "test");
@@ -121,7 +122,7 @@ final class SteppedEnsemble {
         return this;
     }
 
-    void start(int id) {
+    public void start(int id) {
         DurableStore store = new DurableStore(
                 new DurableRecovery(directory, id, () -> nanos + 1, node(id).format),
                 new DiskWatch(id, Long.MAX_VALUE / 4, () -> nanos),
@@ -133,7 +134,7 @@ final class SteppedEnsemble {
         member.start();
     }
 
-    void stop(int id) {
+    public void stop(int id) {
         member(id).kill();
         until(member(id)::isReleased);
         members.remove(id);
@@ -150,9 +151,16 @@ final class SteppedEnsemble {
         node(id).disk.limitTo(node(id).disk.used() + bytes);
     }
 
+    /** Asks for a change of the members, and ticks until the asking member has applied it. */
+    public void change(int through, MemberChange.Kind kind, int id) {
+        MemberChange change = new MemberChange(kind, id, "", "");
+        member(through).requireServing().changeMembers(change, reason -> {});
+        until(() -> change.isBegunIn(member(through).members()));
+    }
+
     // ---- time
 
-    void tick() {
+    public void tick() {
         nanos += TimeUnit.MILLISECONDS.toNanos(100);
         rounds.clear();
         stores.values().forEach(DurableStore::perform);
@@ -190,7 +198,7 @@ final class SteppedEnsemble {
     }
 
     /** Ticks until a condition holds, and returns the number of ticks. */
-    int until(BooleanSupplier condition) {
+    public int until(BooleanSupplier condition) {
         int ticks = 0;
         for (; !condition.getAsBoolean(); ticks++) {
             assertThat(ticks)

@@ -127,4 +127,31 @@ class AdmissionTest {
             assertThatThrownBy(() -> Admission.of(payload)).isInstanceOf(IllegalArgumentException.class);
         }
     }
+
+    @Test
+    void newDiskDoesNotCountBeforeItHasItsAdmission() {
+        Bench bench = leaderJoinedByAnEmptyDisk()
+                .ticks(1)
+                .durableThrough(2)
+                .receive(2, new Message.Ack(1, 2))
+                .ticks(1);
+        assertThat(bench.effects.sent(Message.Admit.class)).isEmpty();
+    }
+
+    @Test
+    void oldDiskStaysRefusedAfterOtherChanges() {
+        Roster roster = MEMBER_2_HAS_DISK_8
+                .after(new LogRecord(
+                        1,
+                        1,
+                        0,
+                        RecordType.MEMBERS,
+                        MemberList.of(List.of(1, 2)).payload()))
+                .after(new LogRecord(1, 2, 0, RecordType.FORMAT, Roster.payloadOf(Bench.FORMAT + 1)))
+                .after(new LogRecord(1, 3, 0, RecordType.ADMISSION, new Admission(1, 5).payload()));
+
+        assertThat(roster).isEqualTo(new Roster(MemberList.of(List.of(1, 2)), Map.of(1, 5L, 2, 8L), Bench.FORMAT + 1));
+        assertThatThrownBy(() -> Roster.formatOf(Roster.payloadOf(Bench.FORMAT)))
+                .hasMessageContaining("newer format");
+    }
 }

@@ -7,6 +7,8 @@ import io.quorate.embedded.zab.MemberList.Part;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A leader changes the members one at a time. Member 3 leads, member 2 follows, and member 1 does not. */
 class MemberListTest {
@@ -96,6 +98,7 @@ class MemberListTest {
         assertThat(bench.effects.has("close 1 is not a member any more")).isTrue();
         assertThat(bench.effects.lines).noneMatch(line -> line.startsWith("send 1 Propose"));
         assertThat(bench.effects.lines).anyMatch(line -> line.startsWith("send 2 Propose"));
+        assertThat(bench.peer.behind()).doesNotContainKey(1);
     }
 
     @Test
@@ -156,5 +159,124 @@ class MemberListTest {
             assertThatThrownBy(() -> MemberList.of(text)).isInstanceOf(IllegalArgumentException.class);
         }
         assertThatThrownBy(() -> MemberList.of(new byte[3])).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    /** Lets a member follow, and acknowledge the records up to an index. */
+    private static Bench follow(Bench bench, int member, boolean hasItsDisk, long index) {
+        return bench.connect(member)
+                .receive(member, new Message.FollowerInfo(0, hasItsDisk, 0, Bench.FORMAT))
+                .receive(member, new Message.AckEpoch(1, hasItsDisk, History.EMPTY))
+                .receive(member, new Message.Ack(1, index));
+    }
+
+    /** Returns an established leader with a list, which member 2 follows. */
+    private static Bench leaderOf(String list) {
+        Roster roster = new Roster(MemberList.of(list), Map.of(), Bench.FORMAT);
+        return Bench.leader(new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, 0, roster))
+                .receive(2, new Message.FollowerInfo(0, true, 0, Bench.FORMAT))
+                .promiseDurable(1, 3, 7)
+                .receive(2, new Message.AckEpoch(1, true, History.EMPTY))
+                .durableThrough(1)
+                .receive(2, new Message.Ack(1, 1));
+    }
+
+    @Test
+    void severalJoiningMembersVoteOneAfterTheOther() {
+        Bench bench = leaderOf("2 VOTER  \n3 VOTER  \n4 JOINING  \n5 JOINING a:1 CN=a\n9 BANNED\n");
+        follow(follow(bench, 4, true, 1), 5, true, 1).ticks(3);
+        assertThat(logged(bench).voters()).containsExactly(2, 3, 4);
+
+        commit(bench, 2).receive(5, new Message.Ack(1, 2)).ticks(1);
+
+        assertThat(logged(bench).text()).endsWith("5 VOTER a:1 CN=a\n9 BANNED\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OBSERVER, true, 2", "JOINING, false, 2", "JOINING, true, 1"})
+    void observerNewDiskOrSlowMemberGetsNoVote(Part part, boolean hasItsDisk, long acknowledged) {
+        Bench bench = follow(leaderOf("2 VOTER  \n3 VOTER  \n4 " + part + "  \n"), 4, hasItsDisk, 1);
+
+        commit(bench.propose(1), 2).receive(4, new Message.Ack(1, acknowledged)).ticks(3);
+
+        assertThat(bench.peer.role()).isEqualTo(RoleName.LEADING);
+        assertThat(bench.effects.appended).noneMatch(record -> record.type() == RecordType.MEMBERS);
+    }
+
+    @Test
+    void eighthVoterIsRefusedButOneOfSevenCanMove() {
+        Bench bench = Bench.establishedLeader();
+        long index = 1;
+        for (int id = 4; id <= 7; id++) {
+            acknowledge(bench.step(change(MemberChange.Kind.ADD, id)), id - 1, ++index);
+            acknowledge(follow(bench, id, true, index).ticks(2), id, ++index);
+        }
+
+        bench.step(change(MemberChange.Kind.ADD, 8)).step(change(MemberChange.Kind.ADD, 1));
+
+        assertThat(bench.effects.has("refused an ensemble has at most 7")).isTrue();
+        assertThat(logged(bench).text()).startsWith("1 VOTER host:1");
+    }
+
+    private static void acknowledge(Bench bench, int lastMember, long index) {
+        commit(bench, index);
+        for (int id = 4; id <= lastMember; id++) {
+            bench.receive(id, new Message.Ack(1, index));
+        }
+    }
+
+    @Test
+    void voterCannotBecomeAnObserverInOneStep() {
+        Bench bench = Bench.establishedLeader().step(change(MemberChange.Kind.OBSERVE, 1));
+        assertThat(bench.effects.has("refused member 1 votes")).isTrue();
+    }
+
+    @Test
+    void removedMemberLearnsOfItOnlyAfterTheCommit() {
+        Message info = new Message.FollowerInfo(0, true, 0, Bench.FORMAT);
+        Bench bench = Bench.establishedLeader().step(change(MemberChange.Kind.BAN, 4));
+        assertThat(bench.connect(4).receive(4, info).effects.sent(Message.Excluded.class))
+                .isEmpty();
+
+        commit(bench, 2).connect(4).receive(4, info);
+
+        assertThat(bench.effects.sent(Message.Excluded.class))
+                .singleElement()
+                .asString()
+                .contains("an operator");
+    }
+
+    @Test
+    void observersAndStrangersMayNotChangeTheMembers() {
+        MemberList list = MemberList.of("1 VOTER  \n63 OBSERVER  \n3 BANNED\n");
+        assertThat(list.whyMayNotChange(1)).isEmpty();
+        assertThat(list.whyMayNotChange(63)).get().asString().contains("is an observer");
+        assertThat(list.whyMayNotChange(3)).get().asString().contains("is not on");
+        assertThatThrownBy(() -> MemberList.of("1 VOTER  \n1 BANNED\n")).hasMessageContaining("banned");
+    }
+
+    @Test
+    void changeIsCompleteWithItsPartAddressAndIdentity() {
+        MemberChange add = new MemberChange(MemberChange.Kind.ADD, 1, "a:1", "CN=a");
+        MemberChange ban = new MemberChange(MemberChange.Kind.BAN, 1, "", "");
+        List<String> lists =
+                List.of("1 VOTER a:1 CN=a", "1 JOINING a:1 CN=a", "1 VOTER b:1 CN=a", "1 VOTER a:1 ", "", "1 BANNED");
+
+        assertThat(lists)
+                .filteredOn(list -> add.isCompleteIn(MemberList.of(list)))
+                .containsExactly(lists.get(0));
+        assertThat(lists)
+                .filteredOn(list -> ban.isCompleteIn(MemberList.of(list)))
+                .containsExactly("1 BANNED");
+        assertThat(add.describe()).isEqualTo("add member 1 at a:1 with the identity CN=a");
+    }
+
+    @Test
+    void onlyVoterCannotBeRemoved() {
+        Roster roster = new Roster(MemberList.of(List.of(3)), Map.of(), Bench.FORMAT);
+        Bench bench = new Bench(3, new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, 0, roster));
+
+        bench.ticks(3).promiseDurable(1, 3, 7).durableThrough(1).step(change(MemberChange.Kind.BAN, 3));
+
+        assertThat(bench.effects.lines).contains("refused member 3 leads, and no other member can take over");
     }
 }

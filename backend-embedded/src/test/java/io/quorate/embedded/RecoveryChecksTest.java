@@ -1,0 +1,172 @@
+package io.quorate.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Bytes;
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Doubt;
+import io.quorate.embedded.member.DirectoryDisks;
+import io.quorate.embedded.member.EnsembleDirectory;
+import io.quorate.embedded.member.StoredMember;
+import io.quorate.embedded.tree.NodeChange;
+import io.quorate.spi.Generation;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The checks of a {@link ClusterRecovery}, its saved copy, and its first revision. No member runs. */
+final class RecoveryChecksTest {
+
+    private static final Instant WRITTEN = Instant.parse("2026-06-01T00:00:00Z");
+
+    private final Path data;
+
+    RecoveryChecksTest(@TempDir Path directory) {
+        this.data = directory.resolve("data");
+    }
+
+    private EnsembleDirectory directory() throws IOException {
+        EnsembleDirectory directory =
+                EnsembleDirectory.ofOneMember(new DirectoryDisks(data), 3, new UUID(1, 2), () -> true);
+        directory.open();
+        return directory;
+    }
+
+    private void write(Consumer<StoredMember> records) throws IOException {
+        try (EnsembleDirectory directory = directory();
+                StoredMember member = new StoredMember(directory, 2)) {
+            directory.notePeers("shop", List.of());
+            records.accept(member.lead(1));
+        }
+    }
+
+    /** Writes three records, of which the last one sets the offset of the clients' revisions. */
+    private void writeOffset(long offset, Instant time) throws IOException {
+        Bytes value = new Generation(Generation.State.ACTIVE, offset, 0, "", "").format();
+        write(member -> member.create("/~generation", value, time.toEpochMilli()));
+    }
+
+    private long recoverAt(Instant now) {
+        try (ClusterRecovery recovery = ClusterRecovery.open(data, () -> now)) {
+            return recovery.complete();
+        }
+    }
+
+    @Test
+    void deletionCountsAsTheLastWrite() throws IOException {
+        write(member ->
+                member.create("/a", Bytes.EMPTY, 1).write(new NodeChange.Deleted("/a"), WRITTEN.toEpochMilli()));
+
+        try (ClusterRecovery recovery = ClusterRecovery.open(data)) {
+            assertThat(recovery.lastWrite()).contains(WRITTEN);
+            assertThat(recovery.member()).isEqualTo(2);
+            assertThat(recovery.otherMembers()).containsExactly(1, 3);
+            assertThat(recovery.cluster()).contains("shop");
+            recovery.check(BackupOptions.defaults());
+        }
+    }
+
+    @Test
+    void tokensAheadOfTheClockRiseByTheTimeSinceTheLastWrite() throws IOException {
+        long ahead = 2 * Generation.revisionAt(WRITTEN);
+        writeOffset(ahead, WRITTEN);
+
+        assertThat(recoverAt(WRITTEN.plusSeconds(60))).isEqualTo(ahead + 3 + 60_000_001);
+        assertThat(recoverAt(WRITTEN.plusSeconds(61))).isEqualTo(ahead + 3 + 61_000_002);
+        assertThat(data.resolve("aside-before-recovery-2")).isDirectoryNotContaining("glob:**/aside-*/aside-*");
+    }
+
+    @Test
+    void clockMayBeSlightlyBehindTheLastWrite() throws IOException {
+        writeOffset(0, WRITTEN);
+        Instant tolerated = WRITTEN.minusSeconds(10);
+
+        assertThatThrownBy(() -> recoverAt(tolerated.minusMillis(1))).hasMessageContaining("clock");
+        assertThat(recoverAt(tolerated)).isEqualTo(Generation.revisionAt(tolerated) + 1);
+    }
+
+    @Test
+    void clockThatWasNeverSetDoesNotUseUpTheTokens() throws IOException {
+        writeOffset(0, Instant.ofEpochSecond(1));
+
+        assertThatThrownBy(() -> recoverAt(Instant.ofEpochSecond(2))).hasMessageContaining("clock");
+        assertThatThrownBy(() -> recoverAt(Instant.parse("2226-01-01T00:00:00Z")))
+                .hasMessageContaining("clock");
+        assertThat(recoverAt(WRITTEN)).isEqualTo(Generation.revisionAt(WRITTEN) + 4);
+    }
+
+    @Test
+    void eachDoubtNeedsItsOwnPermission() throws IOException {
+        write(member -> {});
+        try (EnsembleDirectory directory = directory()) {
+            directory.noteOutdated();
+        }
+
+        try (ClusterRecovery recovery = ClusterRecovery.open(data, () -> WRITTEN)) {
+            assertThatThrownBy(recovery::complete).hasMessageContaining("already recovered");
+            assertThatThrownBy(recovery::complete)
+                    .as("a repetition is no permission")
+                    .hasMessageContaining("already recovered");
+            assertThatThrownBy(() -> recovery.check(
+                            BackupOptions.builder().allow(Doubt.OUTDATED_SOURCE).build()))
+                    .hasMessageContaining("has no entries");
+            recovery.complete(BackupOptions.builder().allow(Doubt.EMPTY_SOURCE).build());
+            assertThatThrownBy(recovery::complete).hasMessageContaining("is over");
+        }
+        directory().close();
+    }
+
+    @Test
+    void savedCopyHasTheStateBeforeTheRecovery() throws IOException {
+        writeOffset(10, WRITTEN);
+        Files.createDirectories(data.resolve("aside-before-recovery-unfinished/left"));
+        List<String> notices = new ArrayList<>();
+
+        try (ClusterRecovery recovery = ClusterRecovery.open(data, () -> WRITTEN)) {
+            recovery.complete(BackupOptions.builder().notices(notices::add).build());
+        }
+
+        Path saved = data.resolve("aside-before-recovery-1");
+        assertThat(notices).containsExactly("the former directory is saved in " + saved);
+        assertThat(saved.resolve("lock")).doesNotExist();
+        try (ClusterRecovery copy = ClusterRecovery.open(saved)) {
+            assertThat(copy.revision()).isEqualTo(13);
+            assertThat(copy.entries()).isOne();
+        }
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void recoveryChangesNothingIfTheCopyFails() throws IOException {
+        writeOffset(0, WRITTEN);
+        Files.createSymbolicLink(data.resolve("link"), data.resolve("missing"));
+
+        assertThatThrownBy(() -> recoverAt(WRITTEN)).isInstanceOf(DataDirectoryException.class);
+
+        assertThat(data).isDirectoryNotContaining("glob:**/{aside-*,generation}");
+    }
+
+    @Test
+    void refusalNamesOnlyTheMembersThatListen() throws IOException {
+        writeOffset(0, WRITTEN);
+        try (ServerSocket running = new ServerSocket(0)) {
+            String address = "127.0.0.1:" + running.getLocalPort();
+            try (EnsembleDirectory directory = directory()) {
+                directory.notePeers("shop", List.of("127.0.0.1:1", address));
+            }
+
+            assertThatThrownBy(() -> recoverAt(WRITTEN)).hasMessageContaining("listen at [" + address + "]");
+        }
+    }
+}
