@@ -4,6 +4,7 @@ import io.quorate.Key;
 import io.quorate.QuorateListener;
 import io.quorate.SessionClosedException;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.UserCode;
 import io.quorate.job.JobSnapshot.Pause;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.Leadership;
@@ -181,16 +182,22 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     @Override
     public void pause(String reason) throws InterruptedException {
-        change(pausing(reason), "the pause of " + this);
+        change(pausing(reason, job.now()), "the pause of " + this);
     }
 
     @Override
     public CompletableFuture<Void> pauseAsync(String reason) {
-        return changeAsync(pausing(reason));
+        Instant now;
+        try {
+            now = job.now();
+        } catch (Throwable e) {
+            return CompletableFuture.failedFuture(UserCode.readable(e));
+        }
+        return changeAsync(pausing(reason, now));
     }
 
-    private UnaryOperator<JobRecord> pausing(String reason) {
-        Pause pause = new Pause(reason, job.instance(), job.now());
+    private UnaryOperator<JobRecord> pausing(String reason, Instant now) {
+        Pause pause = new Pause(reason, job.instance(), now);
         return record -> record.withPause(Optional.of(pause));
     }
 

@@ -18,6 +18,7 @@ import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Update;
 import io.quorate.spi.Read;
+import io.quorate.value.AtomicValue.Versioned;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -131,7 +132,15 @@ class StoredValue<T> implements AtomicValue<T> {
 
     @Override
     public CompletableFuture<Boolean> compareAndSetAsync(Versioned<T> expected, T value) {
-        CompletableFuture<CommitResult> commit = committing(change(expected, value));
+        requireNonNull(expected, "expected");
+        requireNonNull(value, "the new value must not be null");
+        Commit replacement;
+        try {
+            replacement = change(expected, value);
+        } catch (Throwable e) {
+            return CompletableFuture.failedFuture(UserCode.readable(e));
+        }
+        CompletableFuture<CommitResult> commit = committing(replacement);
         return context.onCallbackExecutor(
                 commit,
                 commit.thenApply(done -> true)

@@ -107,6 +107,8 @@ final class UserCodeTable {
                 new Row("ScheduledJob.Builder.task", user -> job(user, it -> it.task(user::lead))),
                 new Row("ScheduledJob.Builder.asyncTask", user -> job(user, it -> it.asyncTask(user::leadAsync))),
                 new Row("ScheduledJob.Builder.clock", user -> timing(user, OFTEN, () -> user.returning(user.now()))),
+                clock(job -> job.pauseAsync("maintenance")),
+                clock(ScheduledJob::runNowAsync),
                 new Row(
                         "ScheduledJob.builder",
                         user -> timing(user, after -> user.returning(OFTEN.next(after)), user::now)));
@@ -153,6 +155,16 @@ final class UserCodeTable {
                 .extracting(JobSnapshot.Run::outcome)
                 .containsExactly(user.fault == Misbehaviour.STAGE_HANGS ? JobSnapshot.Outcome.RUNNING : ended);
         user.expectNextCall(() -> {});
+    }
+
+    private static Row clock(Function<ScheduledJob, CompletableFuture<?>> change) {
+        return new Row("ScheduledJob.Builder.clock", user -> {
+            ScheduledJob job = user.owns(ScheduledJob.builder(NAME, OFTEN)
+                    .clock(() -> user.returning(user.now()))
+                    .task(run -> {})
+                    .build(user.host()));
+            user.expectOutcome(change.apply(job));
+        });
     }
 
     private static void timing(FaultyUser user, Schedule schedule, InstantSource clock) {
@@ -312,6 +324,12 @@ final class UserCodeTable {
                         "ValueCodec.of",
                         user -> ValueCodec.of(user::returning, bytes -> bytes),
                         value -> value.updateAndGetAsync(bytes -> bytes)),
+                new Row("ValueCodec.of", user -> {
+                    AtomicValue<Bytes> value =
+                            user.client.atomicValue(NAME, ValueCodec.of(user::returning, bytes -> bytes), Bytes.EMPTY);
+                    user.expectOutcome(
+                            value.compareAndSetAsync(user.time.await(value.getVersionedAsync()), Bytes.EMPTY));
+                }),
                 codec(
                         "Quorate.atomicValue",
                         user -> ValueCodec.of(bytes -> bytes, user::returning),
