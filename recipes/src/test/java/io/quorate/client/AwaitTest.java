@@ -7,6 +7,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.TimeoutExceededException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class AwaitTest {
@@ -63,5 +64,44 @@ final class AwaitTest {
 
         assertThat(Await.within(Duration.ofSeconds(Long.MAX_VALUE), future, IllegalStateException::new))
                 .isEqualTo("granted");
+    }
+
+    /** A lease that the wait drops would stay held. */
+    @Test
+    void resultAtTheMomentOfTheTimeoutIsReturned() throws InterruptedException {
+        assertThat(Await.within(Duration.ZERO, racing(late -> late.complete("granted")), IllegalStateException::new))
+                .isEqualTo("granted");
+    }
+
+    @Test
+    void resultAtTheMomentOfAnInterruptIsReturned() throws InterruptedException {
+        Thread.currentThread().interrupt();
+
+        String result = Await.forever(racing(late -> late.complete("granted")));
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(result).isEqualTo("granted");
+    }
+
+    @Test
+    void lateFailureReplacesATimeoutButNoInterrupt() {
+        Error failure = new LinkageError("missing class");
+        Consumer<CompletableFuture<String>> fail = late -> late.completeExceptionally(failure);
+        assertThatThrownBy(() -> Await.within(Duration.ZERO, racing(fail), IllegalStateException::new))
+                .isSameAs(failure);
+
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> Await.forever(racing(fail))).isInstanceOf(InterruptedException.class);
+    }
+
+    /** Returns a future that completes just before its caller cancels it. */
+    private static CompletableFuture<String> racing(Consumer<CompletableFuture<String>> completion) {
+        return new CompletableFuture<>() {
+            @Override
+            public boolean cancel(boolean mayInterruptIfRunning) {
+                completion.accept(this);
+                return super.cancel(mayInterruptIfRunning);
+            }
+        };
     }
 }

@@ -7,14 +7,17 @@ import io.quorate.lease.Contender;
 import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.ModelClients;
 import io.quorate.spi.Backend;
+import io.quorate.spi.OpenSession;
 import io.quorate.testing.AlteredBackend;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** No future of {@link Admin} stays incomplete. */
+/** No future of {@link Admin} stays incomplete, and each one reports what has happened. */
 final class AdminTest extends ModelClients {
 
     private final List<CompletableFuture<?>> unanswered = new ArrayList<>();
@@ -73,5 +76,64 @@ final class AdminTest extends ModelClients {
 
         allFail(reads, SessionClosedException.class);
         allFail(changes, OutcomeUnknownException.class);
+    }
+
+    @Test
+    void endOfASessionIsRecordedOnceWithItsOwner() {
+        SessionId stuck = new SessionId(77);
+        List<OpenSession> known = new ArrayList<>(List.of(named(new SessionId(76), "healthy"), named(stuck, "stuck")));
+        Admin admin = openListing(() -> CompletableFuture.completedFuture(known));
+
+        await(admin.endSession(stuck));
+        known.remove(1);
+        await(admin.endSession(stuck));
+
+        assertThat(await(admin.auditLog())).extracting(AuditRecord::replaced).containsExactly("stuck");
+    }
+
+    @Test
+    void endOfASessionIsRecordedIfItsOwnerIsUnknown() {
+        await(openListing(() -> CompletableFuture.failedFuture(refusal())).endSession(new SessionId(76)));
+        Admin admin = openListing(() -> CompletableFuture.completedFuture(List.of()));
+
+        await(admin.endSession(new SessionId(77)));
+
+        assertThat(await(admin.auditLog()))
+                .extracting(AuditRecord::action)
+                .containsExactly("session end", "session end");
+    }
+
+    @Test
+    void sessionsIncludeTheHolderOfALock() {
+        await(open("holder").lock("orders").acquireAsync());
+
+        assertThat(await(open("operator").admin().sessions()))
+                .extracting(OpenSession::owner)
+                .contains(Optional.of("holder"));
+    }
+
+    @Test
+    void refusedEvictionDoesNotLookLikeATicketThatWasGone() {
+        DistributedLock lock = open("holder").lock("orders");
+        await(lock.acquireAsync());
+        Contender holder = await(lock.viewAsync()).holder().orElseThrow();
+        Admin admin = openAltered().admin();
+        refuse("commit");
+
+        assertThatThrownBy(() -> await(admin.evict(holder))).isInstanceOf(BackendUnavailableException.class);
+    }
+
+    private static OpenSession named(SessionId id, String owner) {
+        return new OpenSession(id, Optional.of(owner), Optional.empty(), List.of());
+    }
+
+    private Admin openListing(Supplier<CompletableFuture<List<OpenSession>>> sessions) {
+        Backend backend =
+                AlteredBackend.intercepting(fixture().backend(), (target, method, arguments, call) -> switch (method) {
+                    case "sessions" -> sessions.get();
+                    case "endSession" -> CompletableFuture.completedFuture(null);
+                    default -> call.get();
+                });
+        return open(backend, options("operator")).admin();
     }
 }

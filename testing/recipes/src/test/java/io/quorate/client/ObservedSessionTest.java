@@ -7,6 +7,7 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
+import io.quorate.QuorateListener;
 import io.quorate.SessionExpiredException;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -17,6 +18,7 @@ import io.quorate.spi.SessionEvent.OperationEnded;
 import io.quorate.spi.SessionEvent.Result;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -136,5 +138,19 @@ final class ObservedSessionTest {
 
         assertThat(session.state()).isEqualTo(SessionState.CLOSED);
         assertThat(operations).isEmpty();
+    }
+
+    @Test
+    void operationReportsHowLongItTook() {
+        ScriptedSession script = new ScriptedSession();
+        List<QuorateListener.Event> received = new ArrayList<>();
+        script.nanos = 100;
+        ObservedSession.of(script, Events.to(received::add, Runnable::run)).get(Key.ROOT, Read.ANY);
+
+        script.nanos = 130;
+        script.reads.get(0).complete(Optional.empty());
+
+        assertThat(received)
+                .endsWith(new OperationEnded(Operation.GET, Duration.ofNanos(30), Result.DONE, Optional.empty()));
     }
 }

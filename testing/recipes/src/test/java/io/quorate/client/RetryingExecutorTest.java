@@ -168,4 +168,23 @@ final class RetryingExecutorTest {
         assertThat(done).containsExactly("inner true", "outer true");
         assertThat(callbacks.isCurrent()).isFalse();
     }
+
+    @Test
+    void anotherThreadContinuesAfterRefusals() {
+        refusal = UserFailure.EXCEPTION;
+        callbacks.execute(() -> done.add("first"));
+        timerFailure = UserFailure.ERROR;
+        letTimePass();
+        timerFailure = null;
+        callbacks.execute(() -> done.add("second"));
+        refusal = null;
+        letTimePass();
+
+        refusal = UserFailure.EXCEPTION;
+        AnotherThread.runs(() -> callbacks.execute(() -> done.add("third")));
+        refusal = null;
+        letTimePass();
+
+        assertThat(done).containsExactly("first", "second", "third");
+    }
 }

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,7 @@ public class ScriptedSession implements Session {
 
     public final List<CompletableFuture<Ticket>> enqueued = new ArrayList<>();
     public final List<Key> dequeued = new ArrayList<>();
-    private final List<CompletableFuture<Void>> removals = new ArrayList<>();
+    public final List<CompletableFuture<Void>> removals = new ArrayList<>();
     public final List<CompletableFuture<Optional<Entry>>> reads = new ArrayList<>();
     public final List<Runnable> timers = new ArrayList<>();
 
@@ -63,11 +64,23 @@ public class ScriptedSession implements Session {
     /** The listeners of the present watches. */
     public final Map<Key, WatchListener> watched = new LinkedHashMap<>();
 
-    private final List<Consumer<SessionState>> stateListeners = new ArrayList<>();
+    public final List<Consumer<SessionState>> stateListeners = new ArrayList<>();
     private SessionState state = SessionState.CONNECTED;
     private long revision;
     private final List<Runnable> tasks = new ArrayList<>();
     public boolean proven = true;
+
+    /** The time of the ticker. A proof lasts until 1,000. */
+    public long nanos;
+
+    /** Whether the event loop rejects tasks and timers, as after the end of the session. */
+    public boolean isStopped;
+
+    /** The modes of all reads and listings. */
+    public final List<Read> modes = new ArrayList<>();
+
+    /** The requests behind {@link #commits}. */
+    public final List<Commit> committed = new ArrayList<>();
 
     /** Whether a task of the event loop runs where it is handed over; if not, by {@link #runTasks()}. */
     public boolean atOnce = true;
@@ -226,7 +239,7 @@ public class ScriptedSession implements Session {
 
     @Override
     public Ticker ticker() {
-        return () -> 0;
+        return () -> nanos;
     }
 
     @Override
@@ -234,6 +247,7 @@ public class ScriptedSession implements Session {
         return new EventLoop() {
             @Override
             public void execute(Runnable task) {
+                ensureRunning();
                 if (atOnce) {
                     task.run();
                 } else {
@@ -243,6 +257,7 @@ public class ScriptedSession implements Session {
 
             @Override
             public Subscription schedule(Runnable task, Duration delay) {
+                ensureRunning();
                 timers.add(task);
                 delays.add(delay);
                 return () -> timers.remove(task);
@@ -250,9 +265,19 @@ public class ScriptedSession implements Session {
 
             @Override
             public boolean inEventLoop() {
-                return true;
+                return isOnEventLoop();
             }
         };
+    }
+
+    protected boolean isOnEventLoop() {
+        return true;
+    }
+
+    private void ensureRunning() {
+        if (isStopped) {
+            throw new RejectedExecutionException("the event loop has stopped");
+        }
     }
 
     @Override
@@ -265,6 +290,7 @@ public class ScriptedSession implements Session {
     public CompletableFuture<Optional<Entry>> get(Key key, Read mode) {
         CompletableFuture<Optional<Entry>> read = new CompletableFuture<>();
         reads.add(read);
+        modes.add(mode);
         return read;
     }
 
@@ -329,6 +355,7 @@ public class ScriptedSession implements Session {
     public CompletableFuture<Listing> list(Key parent, Listing.Content content, Read mode) {
         CompletableFuture<Listing> listing = new CompletableFuture<>();
         listings.add(listing);
+        modes.add(mode);
         return listing;
     }
 
@@ -341,6 +368,7 @@ public class ScriptedSession implements Session {
     public CompletableFuture<CommitResult> commit(Commit commit) {
         CompletableFuture<CommitResult> answer = new CompletableFuture<>();
         commits.add(answer);
+        committed.add(commit);
         return answer;
     }
 

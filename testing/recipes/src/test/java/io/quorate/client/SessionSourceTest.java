@@ -3,7 +3,12 @@ package io.quorate.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.Commit;
+import io.quorate.CommitResult;
+import io.quorate.Key;
+import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
+import io.quorate.SessionExpiredException;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
@@ -120,6 +125,99 @@ final class SessionSourceTest {
                 .havingCause()
                 .isInstanceOf(SessionClosedException.class)
                 .withMessageContaining("this backend is closed");
+    }
+
+    @Test
+    void threadsShareOneSession() {
+        ask("first");
+        opened();
+
+        AnotherThread.runs(() -> ask("second"));
+
+        assertThat(reported).containsExactly("first", "second");
+    }
+
+    @Test
+    void callIsRepeatedOnlyIfItsSessionHasExpired() {
+        CompletableFuture<CommitResult> result = commit();
+        ScriptedSession first = opened();
+        first.becomes(SessionState.EXPIRED);
+        first.commits.get(0).completeExceptionally(new SessionExpiredException(ScriptedSession.ID));
+        ScriptedSession second = opened();
+
+        second.becomes(SessionState.EXPIRED);
+        second.commits.get(0).completeExceptionally(new OutcomeUnknownException("no reply", null));
+
+        assertThat(result)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(OutcomeUnknownException.class);
+        assertThat(backend.opened).hasSize(2);
+    }
+
+    @Test
+    void cancelledCallCancelsItsRequest() {
+        CompletableFuture<CommitResult> result = commit();
+        ScriptedSession session = opened();
+
+        result.cancel(false);
+
+        assertThat(session.commits.get(0)).isCancelled();
+    }
+
+    @Test
+    void closingDoesNotHideAnUnknownOutcome() {
+        CompletableFuture<CommitResult> sent = commit();
+        CompletableFuture<CommitResult> unsent = commit();
+        ScriptedSession session = opened();
+
+        sessions.close();
+        session.commits.get(0).completeExceptionally(new OutcomeUnknownException("no reply", null));
+        session.commits.get(1).completeExceptionally(new SessionClosedException(ScriptedSession.ID));
+
+        assertThat(sent)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(OutcomeUnknownException.class);
+        assertThat(unsent)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("this client is closed");
+    }
+
+    @Test
+    void leasesEndBeforeTheSessionCloses() {
+        sessions.beforeClose(session -> reported.add("while " + session.state()));
+        ask("open");
+        ScriptedSession session = opened();
+
+        assertThat(sessions.close()).isCompleted();
+
+        assertThat(reported).containsExactly("open", "while CONNECTED");
+        assertThat(session.state()).isEqualTo(SessionState.CLOSED);
+    }
+
+    @Test
+    void sessionThatCannotReadItsGenerationIsClosed() {
+        CompletableFuture<Session> result = sessions.current();
+        ScriptedSession session = new ScriptedSession();
+        session.isStopped = true;
+
+        backend.opened.get(0).complete(session);
+
+        assertThat(result).isCompletedExceptionally();
+        assertThat(session.state()).isEqualTo(SessionState.CLOSED);
+    }
+
+    private CompletableFuture<CommitResult> commit() {
+        return sessions.call(
+                session -> session.commit(Commit.builder().delete(Key.of("/a")).build()));
+    }
+
+    private ScriptedSession opened() {
+        ScriptedSession session = new ScriptedSession();
+        backend.opened.get(backend.opened.size() - 1).complete(session);
+        return session;
     }
 
     private void ask(String who) {
