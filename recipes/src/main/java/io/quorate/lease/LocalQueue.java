@@ -186,9 +186,8 @@ final class LocalQueue implements QueueTracker.Listener {
         return before && idleSinceLastCheck;
     }
 
-    /** Stops watching. Only an idle queue is closed. */
+    /** Stops watching the setting. Only an idle queue is closed, which watches no ticket. */
     void close() {
-        tracker.close();
         SettingWatch current = setting;
         setting = null;
         if (current != null) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Guard;
 import io.quorate.Subscription;
 import io.quorate.lease.Lease.LossCause;
+import io.quorate.recipe.SerialExecutor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,8 @@ final class MultiLease extends ForwardingLease implements LockLease {
 
     @Override
     public void ensureHeld() {
+        // A loss releases the other parts, so only the lost one knows the cause.
+        parts.stream().filter(part -> part.state() == Lease.State.LOST).forEach(Ownership::ensureHeld);
         parts.forEach(Ownership::ensureHeld);
     }
 
@@ -72,7 +75,10 @@ final class MultiLease extends ForwardingLease implements LockLease {
 
     @Override
     public Subscription onRevokeRequested(Consumer<LockLease.RevocationRequest> callback) {
-        return all(parts.stream().map(part -> part.onRevokeRequested(callback)).toList());
+        SerialExecutor shared = parts.get(0).callbacks();
+        return all(parts.stream()
+                .map(part -> part.onRevokeRequested(this, shared, callback))
+                .toList());
     }
 
     private static Subscription all(List<Subscription> subscriptions) {

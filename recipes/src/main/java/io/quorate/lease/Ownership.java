@@ -206,8 +206,19 @@ final class Ownership implements TicketLease {
 
     @Override
     public Subscription onRevokeRequested(Consumer<LockLease.RevocationRequest> callback) {
+        return onRevokeRequested(this, callbacks(), callback);
+    }
+
+    /** Passes the requests for this ticket to a callback while the lease that contains the ticket is held. */
+    Subscription onRevokeRequested(
+            Lease lease, SerialExecutor executor, Consumer<LockLease.RevocationRequest> callback) {
         requireNonNull(callback, "callback");
-        Revocation.HolderWatch watch = new Revocation.HolderWatch(session, ticket, callbacks(), callback);
+        Revocation.HolderWatch watch = new Revocation.HolderWatch(session, ticket, executor, request -> {
+            // The event loop closes the watch only some time after the lease has ended.
+            if (lease.isHeld()) {
+                callback.accept(request);
+            }
+        });
         try {
             session.eventLoop().execute(() -> {
                 if (end.get() == null) {
@@ -218,7 +229,6 @@ final class Ownership implements TicketLease {
             });
         } catch (RejectedExecutionException e) {
             // The session has ended, and there is nothing left to release.
-            watch.close();
         }
         return watch;
     }
@@ -322,7 +332,7 @@ final class Ownership implements TicketLease {
         return session.provenUntilNanos() - session.ticker().nanos();
     }
 
-    private SerialExecutor callbacks() {
+    SerialExecutor callbacks() {
         return requireNonNull(callbacks.updateAndGet(
                 present -> present == null ? new SerialExecutor(description, callbackExecutor) : present));
     }

@@ -369,18 +369,6 @@ final class QueueTracker {
         return entries.stream().allMatch(entry -> blockerWatches.containsKey(entry) || ownWatches.containsKey(entry));
     }
 
-    /** Stops watching. */
-    void close() {
-        List.copyOf(blockerWatches.values()).forEach(TicketWatch::close);
-        List.copyOf(ownWatches.values()).forEach(TicketWatch::close);
-        closeWhole();
-        poll(false);
-        Subscription planned = nextWatching;
-        if (planned != null) {
-            planned.close();
-        }
-    }
-
     private void left(QueueEntry entry) {
         order.remove(entry);
         sharing.remove(entry);

@@ -72,17 +72,23 @@ final class QueuesProjection implements Projection<SortedMap<String, QueueView>>
             }
             return Optional.of(RecipeKeys.moved(change.key(), settings, queues));
         }
-        return change.key()
-                .parent()
-                .filter(queue -> tickets.computeIfAbsent(
-                                queue, above -> new OrderedTickets<>(above, Function.identity()))
-                        .apply(change));
+        return change.key().parent().filter(queue -> applyTo(queue, change));
+    }
+
+    /** Returns whether a change concerns a ticket. Keeps no key without tickets, because names come and go. */
+    private boolean applyTo(Key queue, WatchBatch.Change change) {
+        OrderedTickets<Entry> below =
+                tickets.computeIfAbsent(queue, above -> new OrderedTickets<>(above, Function.identity()));
+        boolean isTicket = below.apply(change);
+        if (below.size() == 0) {
+            tickets.remove(queue);
+        }
+        return isTicket;
     }
 
     private void update(SortedMap<String, QueueView> next, Key queue, String name) {
         OrderedTickets<Entry> left = tickets.get(queue);
-        if (left == null || left.size() == 0) {
-            tickets.remove(queue);
+        if (left == null) {
             next.remove(name);
         } else {
             next.put(name, QueueView.of(left.list(), Optional.ofNullable(known.get(name)), rule));

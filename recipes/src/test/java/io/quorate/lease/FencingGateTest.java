@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.OwnershipLostException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -77,5 +78,14 @@ final class FencingGateTest {
         }
 
         assertThat(order).isSorted().doesNotHaveDuplicates().endsWith(2_000L);
+    }
+
+    @Test
+    void anotherThreadPassesAfterARefusal() throws Exception {
+        gate.call(8, () -> "current");
+        assertThatThrownBy(() -> gate.call(7, () -> "stale")).isInstanceOf(OwnershipLostException.class);
+        assertThat(gate.highest()).isEqualTo(8);
+
+        assertThat(CompletableFuture.runAsync(() -> gate.run(9, () -> {}))).succeedsWithin(Duration.ofMinutes(1));
     }
 }

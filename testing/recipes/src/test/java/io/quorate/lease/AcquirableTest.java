@@ -10,11 +10,13 @@ import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
+import io.quorate.internal.LockHook;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.recipe.ModelClients;
 import io.quorate.spi.Session;
+import io.quorate.spi.testing.VirtualEventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,6 +146,52 @@ final class AcquirableTest extends ModelClients {
 
         assertThat(losses).containsExactly(LossCause.SESSION_EXPIRED);
         assertThatThrownBy(last::ensureHeld).hasMessageContaining("the session was closed");
+    }
+
+    @Test
+    void multiLockThatLosesALockBeforeItsDeliveryBeginsAgain() throws InterruptedException {
+        VirtualEventLoop callbacks = time().newEventLoop("slow callbacks");
+        Quorate client = open("a", options -> options.callbackExecutor(callbacks));
+        Quorate operator = open("operator");
+        callbacks.pause(SECOND);
+        CompletableFuture<LockLease> lease = client.multiLock(List.of("x", "y")).acquireAsync();
+        settle();
+
+        await(operator.admin().evict(operator.lock("y").view().holder().orElseThrow()));
+
+        assertThat(await(lease).isHeld()).isTrue();
+    }
+
+    @Test
+    void leaseEndsBeforeItsClientClosesTheSession() throws InterruptedException {
+        Quorate client = openAltered();
+        LockLease lease = client.lock(NAME).acquire();
+        List<Boolean> held = new ArrayList<>();
+        altered.put("closeAsync", call -> {
+            held.add(lease.isHeld());
+            return call;
+        });
+
+        await(client.closeAsync());
+
+        assertThat(held).containsOnly(false);
+    }
+
+    @Test
+    void hookThatRefusesAGrantReleasesIt() throws InterruptedException {
+        Quorate client = open("a");
+        DistributedLock lock = client.lock(NAME);
+        RuntimeException refusal = new IllegalStateException("the transaction began too early");
+        client.context().shared(LockHook.class, context -> new LockHook()).set(() -> () -> {
+            throw refusal;
+        });
+
+        assertThatThrownBy(lock::tryAcquire).isSameAs(refusal);
+        assertThatThrownBy(() -> lock.acquire(SECOND)).isSameAs(refusal);
+        assertThatThrownBy(lock::acquire).isSameAs(refusal);
+
+        settle();
+        assertThat(lock.view().all()).isEmpty();
     }
 
     private static void assertTimesOut(DistributedLock lock, String reason) {

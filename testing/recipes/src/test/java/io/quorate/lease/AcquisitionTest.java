@@ -10,6 +10,7 @@ import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
+import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 /** Tests that an attempt leaves nothing behind when its user gives up in the middle of a step. */
@@ -100,6 +102,48 @@ final class AcquisitionTest {
 
         session.becomes(SessionState.SUSPENDED);
         assertThat(acquisition.isWaiting()).isFalse();
+    }
+
+    @Test
+    void cancellationAfterTheGrantFailsAndKeepsTheLease() {
+        CompletableFuture<String> result = acquisition(false, Runnable::run).begin();
+        session.ticket(0, QUEUE, 1);
+
+        assertThat(result.cancel(true)).isFalse();
+        assertThat(session.dequeued).isEmpty();
+    }
+
+    @Test
+    void undeliverableGrantIsReleasedBeforeTheCallerLearnsOfIt() {
+        CompletableFuture<Integer> removals = acquisition(false, task -> {
+                    throw new RejectedExecutionException("full");
+                })
+                .begin()
+                .handle((grant, failure) -> session.dequeued.size());
+
+        session.ticket(0, QUEUE, 1);
+
+        assertThat(removals).isCompletedWithValue(1);
+    }
+
+    @Test
+    void attemptWhoseTicketWasDeletedHasNoPlaceInTheQueue() {
+        Acquisition<String> acquisition = acquisition(false, Runnable::run);
+        assertThat(acquisition.whyNotYet()).contains("did not answer");
+        acquisition.begin();
+        session.ticket(0, QUEUE, 2, 1);
+
+        session.gone(QUEUE, 2);
+
+        assertThat(acquisition.isWaiting()).isFalse();
+        assertThat(acquisition.whyNotYet()).contains("did not answer");
+    }
+
+    @Test
+    void tryDoesNotTrustAnOutdatedListing() {
+        acquisition(true, Runnable::run).begin();
+
+        assertThat(session.modes).containsExactly(Read.SYNCED);
     }
 
     private Acquisition<String> acquisition(boolean onlyAtOnce, Executor callbacks) {

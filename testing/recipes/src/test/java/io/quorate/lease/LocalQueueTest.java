@@ -3,16 +3,10 @@ package io.quorate.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.AccessDeniedException;
-import io.quorate.BackendUnavailableException;
-import io.quorate.Bytes;
 import io.quorate.CommitResult;
-import io.quorate.Key;
-import io.quorate.QuorateException;
 import io.quorate.SessionExpiredException;
 import io.quorate.client.ScriptedSession;
-import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.Ticket;
 import io.quorate.spi.WatchBatch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,64 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a ticket is granted and which tickets are watched meanwhile, one interleaving at a time. */
-final class LocalQueueTest {
-
-    private static final Key QUEUE = Key.of("/locks/orders");
-
-    /** Waits for every single one who is ahead, as who needs all permits of a semaphore. */
-    private static final GrantRule ALL = queue ->
-            queue.ahead().isEmpty() ? GrantRule.Decision.granted() : GrantRule.Decision.blockedBy(queue.ahead());
-
-    /** Grants as soon as the setting is known. */
-    private static final GrantRule BY_SETTING = queue ->
-            queue.setting().isPresent() ? GrantRule.Decision.granted() : GrantRule.Decision.blockedBy(List.of());
-
-    private static final QueueSetting SETTING = new QueueSetting(Key.of("/permits/orders"), Bytes.utf8("1"));
-
-    private final QuorateException refused = new BackendUnavailableException(
-            BackendUnavailableException.Reason.OVERLOADED, "too much is in flight", null);
-
-    private final ScriptedSession session = new ScriptedSession();
-    private final SessionQueues live = SessionQueues.of(session);
-
-    private final List<Ownership> owned = new ArrayList<>();
-
-    private final class Recorder extends Waiter {
-
-        final List<String> events = new ArrayList<>();
-
-        Recorder(Key queue, GrantRule rule) {
-            super(queue, rule);
-        }
-
-        @Override
-        void hasToWait() {
-            events.add("waits");
-        }
-
-        @Override
-        Ownership own(Ticket granted) {
-            Ownership ownership = new Ownership(
-                    "a lock", session, granted, SuspensionPolicy.UNTIL_DEADLINE, Runnable::run, cause -> {});
-            owned.add(ownership);
-            return ownership;
-        }
-
-        @Override
-        void granted(Ownership ownership) {
-            events.add("granted");
-        }
-
-        @Override
-        void removed() {
-            events.add("removed");
-        }
-
-        @Override
-        void failed(QuorateException cause) {
-            events.add("failed");
-        }
-    }
+final class LocalQueueTest extends ScriptedQueues {
 
     @Test
     void handOverFromTheOnlyOneAheadCostsNoRequest() {
@@ -586,28 +523,6 @@ final class LocalQueueTest {
         assertThat(session.listings).hasSize(1);
     }
 
-    /** Takes tickets 1 to the given one, which are the first of the queue, and another one without a list. */
-    private Recorder joinsACrowd(int listed, int unlisted) {
-        for (int i = 1; i <= listed; i++) {
-            join(QUEUE);
-        }
-        Recorder last = join(QUEUE);
-        for (int i = 1; i <= listed; i++) {
-            session.ticket(i - 1, QUEUE, i, IntStream.range(1, i).toArray());
-        }
-        session.ticket(listed, QUEUE, unlisted);
-        return last;
-    }
-
-    /** Releases the lease of a ticket, and shows the next one if that is asked for. */
-    private void handOver(int sequence) {
-        owned.get(sequence - 1).closeAsync();
-        session.answerDequeues();
-        if (session.isWatched(QUEUE, sequence + 1)) {
-            session.seen(QUEUE, sequence + 1, true);
-        }
-    }
-
     @Test
     void turnIsNotGrantedWhileTheSessionIsSuspended() {
         Recorder own = waitsBehindAnother();
@@ -789,41 +704,5 @@ final class LocalQueueTest {
 
         assertThat(session.watched).isEmpty();
         assertThat(session.dequeued).hasSize(1);
-    }
-
-    private Recorder joinsBehindTwoOthers() {
-        Recorder own = join(QUEUE);
-        session.ticket(0, QUEUE, 2, 0, 1);
-        return own;
-    }
-
-    private Recorder waitsBehindAnother() {
-        Recorder own = join(QUEUE);
-        session.ticket(0, QUEUE, 1, 0);
-        session.seen(QUEUE, 1, true);
-        session.seen(QUEUE, 0, true);
-        assertThat(own.events).containsExactly("waits");
-        return own;
-    }
-
-    private Recorder join(Key queue) {
-        return join(queue, GrantRule.FIRST_ONLY);
-    }
-
-    private Recorder join(Key queue, GrantRule rule) {
-        Recorder waiter = new Recorder(queue, rule);
-        live.join(List.of(waiter), "x", Bytes.EMPTY);
-        return waiter;
-    }
-
-    private static List<WatchBatch.Change> joined(IntStream sequences) {
-        return sequences
-                .<WatchBatch.Change>mapToObj(each -> new WatchBatch.Change.Joined(ScriptedSession.place(QUEUE, each)))
-                .toList();
-    }
-
-    private void sweepTwice() {
-        session.runTimers();
-        session.runTimers();
     }
 }

@@ -3,9 +3,11 @@ package io.quorate.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.client.ScriptedSession;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.ModelClients;
+import io.quorate.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +79,37 @@ final class LockEventTest extends ModelClients {
                         new LockEvent.Waiting("orders", Duration.ofSeconds(10)),
                         new LockEvent.Waiting("orders", Duration.ofSeconds(20)),
                         new LockEvent.NotAcquired("orders", Duration.ofSeconds(25)));
+    }
+
+    @Test
+    void attemptHasOneTimerUntilItIsDecided() {
+        ScriptedSession session = new ScriptedSession();
+        RecipeContext context = openObserved().context();
+        WaitQueue.Observer granted = LockObservation.of(NAME, context);
+        WaitQueue.Observer cancelled = LockObservation.of(NAME, context);
+        granted.began(session);
+        granted.began(session);
+        cancelled.began(session);
+        assertThat(session.timers).hasSize(2);
+
+        granted.granted(7, 0);
+        cancelled.notGranted();
+        assertThat(session.timers).isEmpty();
+
+        cancelled.began(session);
+        assertThat(session.timers).isEmpty();
+    }
+
+    @Test
+    void grantAfterTheCallerHasGivenUpIsNotReported() {
+        WaitQueue.Observer attempt = LockObservation.of(NAME, openObserved().context());
+
+        attempt.notGranted();
+        attempt.granted(7, 0);
+        attempt.ended(7, LossCause.RELEASED);
+        settle();
+
+        assertThat(events).containsExactly(new LockEvent.NotAcquired("orders", Duration.ZERO));
     }
 
     private Quorate openObserved() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Key;
 import io.quorate.OwnershipLostException;
+import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.client.ScriptedSession;
 import io.quorate.lease.Lease.SuspensionPolicy;
@@ -17,7 +18,10 @@ import io.quorate.spi.testing.ModelFixture;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +98,109 @@ final class OwnershipTest {
         assertThat(ownership.isHeld()).isFalse();
         assertThat(session.dequeued)
                 .containsExactly(ScriptedSession.place(QUEUE, 0).key());
+    }
+
+    @Test
+    void leaseEndsExactlyAtItsDeadline() {
+        ScriptedSession session = new ScriptedSession();
+        Ownership ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+
+        session.nanos = session.provenUntilNanos() - 1;
+        assertThat(ownership.remaining()).isEqualTo(Duration.ofNanos(1));
+        session.nanos++;
+
+        assertThat(ownership.isHeld()).isFalse();
+    }
+
+    @Test
+    void firstCheckAfterTheSessionsEndNamesTheCause() {
+        ScriptedSession session = new ScriptedSession();
+        Ownership ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+
+        session.silently(SessionState.EXPIRED);
+
+        assertThatThrownBy(ownership::ensureHeld).hasMessageContaining("the session expired");
+    }
+
+    @Test
+    void leaseIsLostIfItsEventLoopHasStopped() {
+        ScriptedSession session = new ScriptedSession();
+        Ownership ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+        session.isStopped = true;
+
+        ownership.start(() -> {}, () -> {});
+
+        assertThat(ownership.lossCause()).contains(Lease.LossCause.SESSION_CLOSED);
+        assertThat(ownership.closeAsync()).isCompleted();
+    }
+
+    @Test
+    void releaseDuringTheSessionsCloseWaitsForItsEnd() {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        ScriptedSession session = new ScriptedSession() {
+            @Override
+            public CompletableFuture<Void> closeAsync() {
+                return closed;
+            }
+        };
+        Ownership ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+        AtomicBoolean isRemoved = new AtomicBoolean();
+        ownership.start(() -> {}, () -> isRemoved.set(true));
+        CompletableFuture<Void> released = ownership.closeAsync();
+
+        session.removals.get(0).completeExceptionally(new SessionClosedException(ScriptedSession.ID));
+        assertThat(released).isNotDone();
+        assertThat(isRemoved).as("the ticket still blocks the next one").isFalse();
+
+        closed.complete(null);
+        assertThat(released).isCompleted();
+    }
+
+    @Test
+    void cancelledReleaseDoesNotAffectOtherCallers() {
+        ScriptedSession session = new ScriptedSession();
+        Ownership ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+
+        ownership.closeAsync().cancel(false);
+
+        assertThat(ownership.closeAsync()).isNotDone();
+    }
+
+    @Test
+    void onlyTheHolderMayShareItsTicket() {
+        ScriptedSession session = new ScriptedSession();
+        Ownership ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+
+        ownership.share(TicketNote.ownedBy("a"));
+
+        assertThat(session.committed.get(0).guards()).containsExactly(ownership.guard());
+    }
+
+    @Test
+    void releasedLeaseReceivesNoRevocationRequest() {
+        ScriptedSession session = new ScriptedSession();
+        Ownership ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+        List<Object> requests = new ArrayList<>();
+        ownership.onRevokeRequested(requests::add);
+        session.atOnce = false;
+
+        ownership.close();
+        session.termsAre(
+                Revocation.key(QUEUE),
+                new Revocation(100, "b", "urgent").toBytes().utf8());
+
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void forwardingLeaseEndsWithItsDelegate() {
+        ScriptedSession session = new ScriptedSession();
+        Ownership ownership = owned(session, SuspensionPolicy.UNTIL_DEADLINE);
+        Lease forwarding = new ForwardingLease("a printer", ownership) {};
+
+        ownership.close();
+
+        assertThatThrownBy(forwarding::ensureHeld).isInstanceOf(OwnershipLostException.class);
     }
 
     private static Ownership owned(ScriptedSession session, SuspensionPolicy policy) {

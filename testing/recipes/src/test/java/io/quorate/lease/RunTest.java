@@ -3,15 +3,20 @@ package io.quorate.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
+import io.quorate.client.AnotherThread;
+import io.quorate.client.ScriptedSession;
 import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.ModelClients;
 import io.quorate.spi.Session;
+import io.quorate.spi.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -140,7 +145,9 @@ final class RunTest extends ModelClients {
         fixture().hang(session);
 
         work.complete("done");
-        time().advance(Duration.ofMillis(1_050));
+        time().advance(Duration.ofMillis(950));
+        assertThat(run).as("the release is not confirmed").isNotDone();
+        time().advance(Duration.ofMillis(100));
 
         assertThat(run).isCompletedWithValue("done");
         fixture().restore(session);
@@ -187,5 +194,92 @@ final class RunTest extends ModelClients {
 
         assertThat(Thread.interrupted()).isFalse();
         assertThat(wasInterrupted).isTrue();
+    }
+
+    @Test
+    void lossKeepsTheFailureOfTheTask() {
+        DistributedLock lock = open("a").lock(NAME);
+        RuntimeException failure = new IllegalStateException("interrupted");
+
+        assertThatThrownBy(() -> lock.run(lease -> {
+                    ((TicketLease) lease).lose(Lease.LossCause.ENTRY_DELETED);
+                    throw failure;
+                }))
+                .isInstanceOf(OwnershipLostException.class)
+                .hasSuppressedException(failure);
+    }
+
+    @Test
+    void lossDoesNotClearTheInterruptOfAnotherThread() {
+        DistributedLock lock = open("a").lock(NAME);
+
+        assertThatThrownBy(() -> lock.run(lease -> {
+                    Thread.currentThread().interrupt();
+                    ((TicketLease) lease).lose(Lease.LossCause.ENTRY_DELETED);
+                    settle();
+                }))
+                .isInstanceOf(OwnershipLostException.class);
+
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void lossThatAnotherThreadReportsEndsTheBlockingTask() {
+        Key queue = Key.of("/locks/orders");
+        Ticket ticket = new Ticket(queue, ScriptedSession.place(queue, 0), 1, ScriptedSession.ID, List.of());
+        Ownership lease = new Ownership(
+                "a lock",
+                new ScriptedSession(),
+                ticket,
+                Lease.SuspensionPolicy.UNTIL_DEADLINE,
+                Runnable::run,
+                cause -> {});
+
+        AnotherThread.runs(() -> assertThatThrownBy(() -> new BlockingRun().call(lease, held -> {
+                    new Thread(() -> held.lose(Lease.LossCause.ENTRY_DELETED)).start();
+                    new CountDownLatch(1).await();
+                    return "never";
+                }))
+                .isInstanceOf(OwnershipLostException.class));
+    }
+
+    @Test
+    void taskDoesNotBeginUnderALeaseThatWasLostMeanwhile() {
+        Quorate client = open("a");
+        TicketLease lease = (TicketLease) await(client.lock(NAME).acquireAsync());
+        CompletableFuture<Boolean> run = new CompletableFuture<>();
+        AtomicBoolean hasBegun = new AtomicBoolean();
+        new AsyncRun<>(client.context(), lease, lease::closeAsync, run)
+                .start(() -> CompletableFuture.completedFuture(hasBegun.getAndSet(true)));
+
+        lease.lose(Lease.LossCause.ENTRY_DELETED);
+
+        assertThatThrownBy(() -> await(run)).isInstanceOf(OwnershipLostException.class);
+        assertThat(hasBegun).isFalse();
+    }
+
+    @Test
+    void lossCancelsAStageWhoseCallerHasGivenUp() {
+        Quorate client = open("a");
+        CompletableFuture<String> work = new CompletableFuture<>();
+        CompletableFuture<String> run = client.lock(NAME).runAsync(lease -> work);
+        settle();
+        run.cancel(true);
+        assertThat(work).isNotDone();
+
+        fixture().expire(session(client));
+
+        eventually(work::isCancelled, "the stage is cancelled");
+    }
+
+    @Test
+    void runThatGetsNoLeaseInTimeFails() {
+        await(open("holder").lock(NAME).acquireAsync());
+        DistributedLock lock = open("a").lock(NAME);
+
+        assertThatThrownBy(() -> await(lock.runAsync(Duration.ZERO, CompletableFuture::completedFuture)))
+                .hasMessageContaining("no time to try");
+        assertThatThrownBy(() -> await(lock.runAsync(Duration.ofSeconds(1), CompletableFuture::completedFuture)))
+                .hasMessageContaining("others hold it");
     }
 }

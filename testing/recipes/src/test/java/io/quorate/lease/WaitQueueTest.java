@@ -8,6 +8,7 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
 import io.quorate.lease.GrantRule.Decision;
+import io.quorate.spi.Session;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.RecipeContract;
@@ -151,5 +152,33 @@ final class WaitQueueTest extends RecipeContract {
         assertThatThrownBy(() -> builder.build(client)).isInstanceOf(SessionClosedException.class);
         assertThatThrownBy(() -> queue.acquire(Duration.ZERO)).isInstanceOf(SessionClosedException.class);
         assertThatThrownBy(() -> await(queue.acquireAsync())).isInstanceOf(SessionClosedException.class);
+    }
+
+    @Test
+    void attemptReportsWhyItWaits() {
+        WaitQueue queue = WaitQueue.of(open("a"), Key.of("/printers"), "floor-2", GrantRule.FIRST_ONLY);
+        await(queue.acquireAsync());
+
+        WaitQueue.Attempt attempt = queue.attempt(WaitQueue.Observer.NONE);
+        assertThat(attempt.isWaiting()).isFalse();
+        eventually(attempt::isWaiting, "the ticket is in the queue");
+
+        assertThat(attempt.whyNotYet()).contains("another lease of this client");
+        assertThat(queue.name()).isEqualTo("floor-2");
+    }
+
+    @Test
+    void observerThatThrowsAtTheStartFailsTheAttempt() {
+        WaitQueue queue = WaitQueue.of(open("a"), Key.of("/printers"), "floor-2", GrantRule.FIRST_ONLY);
+        RuntimeException failure = new IllegalStateException("broken");
+
+        WaitQueue.Attempt attempt = queue.attempt(new WaitQueue.Observer() {
+            @Override
+            public void began(Session session) {
+                throw failure;
+            }
+        });
+
+        assertThatThrownBy(() -> await(attempt.lease())).hasCause(failure);
     }
 }

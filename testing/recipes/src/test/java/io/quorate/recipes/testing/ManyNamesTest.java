@@ -13,14 +13,18 @@ import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.discovery.ServiceBalancer;
+import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedLock;
 import io.quorate.queue.TaskQueue;
 import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.ModelClients;
 import io.quorate.recipes.testing.RecipeUse.Call;
 import io.quorate.recipes.testing.RecipeUse.Promise;
 import io.quorate.shard.ShardOwner;
+import io.quorate.spi.Session;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.spi.testing.ModelService;
+import io.quorate.spi.testing.VirtualEventLoop;
 import io.quorate.spi.testing.VirtualTime;
 import io.quorate.support.Full;
 import java.time.Duration;
@@ -32,6 +36,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -184,6 +190,58 @@ final class ManyNamesTest extends ModelClients {
         assertNothingGrows(use, 10_000);
     }
 
+    @Test
+    void watcherOfAllLocksForgetsTheirNames() {
+        Quorate client = open("client", MINUTE);
+        DistributedLock.watchAll(client);
+
+        assertNoObjectsRemain(round -> {
+            DistributedLock lock = client.lock("tenant-" + round + "/name");
+            LockLease lease = await(lock.acquireAsync());
+            await(lock.requestRevocationAsync("urgent"));
+            await(lease.closeAsync());
+            fixture()
+                    .deleteRaw(keys().stream()
+                            .filter(key -> key.toString().endsWith("/~revocation"))
+                            .findAny()
+                            .orElseThrow());
+        });
+    }
+
+    @Test
+    void expiredSessionsAndAnsweredRequestsLeaveNothing() {
+        Quorate client = open("client", options -> options.operationTimeout(IDLE));
+
+        assertNoObjectsRemain(round -> {
+            await(client.lock("orders").acquireAsync());
+            await(client.admin().describe());
+            Session session = session(client);
+            fixture().expire(session);
+            eventually(() -> session.state().isTerminal(), "the session has expired");
+        });
+    }
+
+    private void assertNoObjectsRemain(IntConsumer use) {
+        use.accept(FEW);
+        time().advance(CLEANUP);
+        Map<String, Integer> before = objects();
+
+        IntStream.range(0, FEW).forEach(use);
+        time().advance(CLEANUP);
+
+        // The virtual time remembers the event loop of each session.
+        assertThat(growthSince(before).keySet())
+                .filteredOn(type -> type.startsWith("io.quorate."))
+                .isSubsetOf(VirtualEventLoop.class.getName());
+    }
+
+    private Map<String, Integer> growthSince(Map<String, Integer> before) {
+        Map<String, Integer> growth = objects();
+        growth.replaceAll((type, now) -> now - before.getOrDefault(type, 0));
+        growth.values().removeIf(more -> more < FEW / 2);
+        return growth;
+    }
+
     private void assertNothingGrows(RecipeUse use, int count) {
         Quorate client = open("client", MINUTE);
         Quorate rival = open("rival", MINUTE);
@@ -211,9 +269,7 @@ final class ManyNamesTest extends ModelClients {
         added.removeAll(keysBefore);
         // The audit log has its own limit.
         added.removeIf(key -> key.toString().startsWith(AuditLog.ROOT.toString()));
-        Map<String, Integer> growth = objects();
-        growth.replaceAll((type, now) -> now - objectsBefore.getOrDefault(type, 0));
-        growth.values().removeIf(more -> more < FEW / 2);
+        Map<String, Integer> growth = growthSince(objectsBefore);
         assertSoftly(softly -> {
             softly.assertThat(added).as("%s: entries", use.label()).isEmpty();
             softly.assertThat(fixture().audit().sessionEntries())

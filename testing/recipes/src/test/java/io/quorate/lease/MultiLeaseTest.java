@@ -1,0 +1,77 @@
+package io.quorate.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Key;
+import io.quorate.OwnershipLostException;
+import io.quorate.client.ScriptedSession;
+import io.quorate.spi.Ticket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class MultiLeaseTest {
+
+    private static final Key FIRST = Key.of("/locks/a");
+    private static final Key SECOND = Key.of("/locks/b");
+
+    private final ScriptedSession session = new ScriptedSession();
+    private final List<Runnable> callbacks = new ArrayList<>();
+    private final Ownership second = owned(SECOND);
+    private final MultiLease lease = new MultiLease("two locks", List.of(owned(FIRST), second));
+
+    @Test
+    void leaseEndsWithOneLockBeforeAnyCallbackRuns() {
+        second.lose(Lease.LossCause.ENTRY_DELETED);
+
+        assertThat(lease.isHeld()).isFalse();
+        assertThat(lease.remaining()).isZero();
+        assertThat(lease.state()).isEqualTo(Lease.State.LOST);
+        assertThatThrownBy(lease::ensureHeld).isInstanceOf(OwnershipLostException.class);
+    }
+
+    @Test
+    void lossKeepsItsCauseAfterTheOtherLocksAreReleased() {
+        second.lose(Lease.LossCause.ENTRY_DELETED);
+
+        callbacks.remove(0).run();
+
+        assertThat(session.dequeued).hasSize(2);
+        assertThatThrownBy(lease::ensureHeld).hasMessageContaining("deleted its entry");
+    }
+
+    @Test
+    void releaseCompletesWhenAllLocksAreFree() {
+        CompletableFuture<Void> released = lease.closeAsync();
+
+        session.removals.get(0).complete(null);
+        assertThat(released).isNotDone();
+
+        session.removals.get(1).complete(null);
+        assertThat(released).isCompleted();
+    }
+
+    @Test
+    void requestsForSeveralLocksArriveOneAtATime() {
+        List<String> reasons = new ArrayList<>();
+        lease.onRevokeRequested(request -> reasons.add(request.reason()));
+
+        for (Key queue : List.of(FIRST, SECOND)) {
+            session.termsAre(
+                    Revocation.key(queue),
+                    new Revocation(100, "other", queue.name()).toBytes().utf8());
+        }
+
+        assertThat(callbacks).as("a pool would run two tasks at the same time").hasSize(1);
+        callbacks.remove(0).run();
+        assertThat(reasons).containsExactly("a", "b");
+    }
+
+    private Ownership owned(Key queue) {
+        Ticket ticket = new Ticket(queue, ScriptedSession.place(queue, 0), 100, ScriptedSession.ID, List.of());
+        return new Ownership(
+                "two locks", session, ticket, Lease.SuspensionPolicy.UNTIL_DEADLINE, callbacks::add, cause -> {});
+    }
+}
