@@ -1,9 +1,11 @@
 package io.quorate.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.AccessDeniedException;
+import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
 import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.RecipeContext;
@@ -12,6 +14,7 @@ import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.spi.testing.ModelFixture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -122,6 +125,19 @@ final class ClientLifecycleTest {
     @Test
     void addressNamesTheNamespaceAndTheBackend() {
         assertThat(create(false, PATIENCE).context().backendAddress()).isEqualTo("namespace / of 'script'");
+    }
+
+    @Test
+    void blockingOpenAndCloseLetVirtualTimePass() {
+        AnotherThread.runs(() -> assertThatCode(() -> {
+                    try (ModelFixture model = new ModelFixture(1, Duration.ZERO)) {
+                        Quorate.builder()
+                                .callbackExecutor(model.time().newEventLoop("callbacks"))
+                                .open(model.backend())
+                                .close();
+                    }
+                })
+                .doesNotThrowAnyException());
     }
 
     private ClientLifecycle open(boolean ownsBackend) throws InterruptedException {

@@ -264,6 +264,11 @@ public class ScriptedSession implements Session {
             }
 
             @Override
+            public Ticker ticker() {
+                return ScriptedSession.this.ticker();
+            }
+
+            @Override
             public boolean inEventLoop() {
                 return isOnEventLoop();
             }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Tests that callers get the session in the order in which they asked for it, and never one that has ended. */
@@ -207,6 +208,36 @@ final class SessionSourceTest {
 
         assertThat(result).isCompletedExceptionally();
         assertThat(session.state()).isEqualTo(SessionState.CLOSED);
+    }
+
+    @Test
+    void timeInTheEventLoopCountsAgainstTheLimitOfAWait() throws InterruptedException {
+        ScriptedSession time = new ScriptedSession();
+        SessionSource timed = new SessionSource(backend, sessions.options(), Events.NONE, time.eventLoop());
+        CompletableFuture<Long> remainingNanos = new CompletableFuture<>() {
+            @Override
+            public Long get(long timeout, TimeUnit unit) {
+                return unit.toNanos(timeout);
+            }
+        };
+        time.nanos = 500;
+
+        long remaining = Await.within(
+                Duration.ofNanos(100),
+                timed,
+                () -> {
+                    time.nanos += 30;
+                    return remainingNanos;
+                },
+                IllegalStateException::new);
+
+        assertThat(remaining).isEqualTo(70);
+    }
+
+    @Test
+    void blockingCallMayOpenTheFirstSession() {
+        assertThat(sessions.runUntil(sessions::current, Duration.ZERO)).isNotDone();
+        assertThat(backend.opened).hasSize(1);
     }
 
     private CompletableFuture<CommitResult> commit() {

@@ -194,6 +194,17 @@ final class AcquirableTest extends ModelClients {
         assertThat(lock.view().all()).isEmpty();
     }
 
+    @Test
+    void viewShowsADowngradedWriterAndTheNextReaderAsHolders() throws InterruptedException {
+        var lock = open("a").readWriteLock(NAME);
+        lock.writeLock().acquire().downgrade();
+        open("b").readWriteLock(NAME).readLock().acquire(SECOND);
+
+        assertThat(lock.view().holders())
+                .hasSize(2)
+                .allMatch(holder -> holder.mode() == Contender.Mode.SHARED && holder.permits() == 1);
+    }
+
     private static void assertTimesOut(DistributedLock lock, String reason) {
         assertThatThrownBy(() -> lock.acquire(SECOND))
                 .isInstanceOf(TimeoutExceededException.class)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Bytes;
 import io.quorate.Key;
+import io.quorate.SessionClosedException;
 import io.quorate.client.ScriptedSession;
 import io.quorate.client.TestContext;
 import io.quorate.lease.Lease.SuspensionPolicy;
@@ -14,6 +15,7 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -144,6 +146,19 @@ final class AcquisitionTest {
         acquisition(true, Runnable::run).begin();
 
         assertThat(session.modes).containsExactly(Read.SYNCED);
+    }
+
+    @Test
+    void waiterDoesNotJoinAgainAfterItsSessionWasClosed() {
+        CompletableFuture<String> result = acquisition(false, Runnable::run).begin();
+        session.ticket(0, QUEUE, 2, 1);
+
+        session.becomes(SessionState.CLOSED);
+
+        assertThat(result)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(SessionClosedException.class);
     }
 
     private Acquisition<String> acquisition(boolean onlyAtOnce, Executor callbacks) {

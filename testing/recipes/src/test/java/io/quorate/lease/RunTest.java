@@ -12,6 +12,7 @@ import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.ModelClients;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;
+import io.quorate.spi.testing.VirtualEventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -281,5 +282,34 @@ final class RunTest extends ModelClients {
                 .hasMessageContaining("no time to try");
         assertThatThrownBy(() -> await(lock.runAsync(Duration.ofSeconds(1), CompletableFuture::completedFuture)))
                 .hasMessageContaining("others hold it");
+    }
+
+    @Test
+    void runReleasesTheLockIfTheExecutorRefusesItsTask() throws InterruptedException {
+        VirtualEventLoop callbacks = time().newEventLoop("stopped callbacks");
+        Quorate client = open("a", options -> options.callbackExecutor(callbacks));
+        CompletableFuture<LockLease> run = client.lock(NAME).runAsync(CompletableFuture::completedFuture);
+
+        callbacks.shutdown();
+
+        assertThatThrownBy(() -> await(run)).hasMessageContaining("takes no tasks");
+        assertThat(open("b").lock(NAME).tryAcquire()).isPresent();
+    }
+
+    @Test
+    void lossDuringTheTasksCallNeedsNoFurtherCallback() {
+        VirtualEventLoop callbacks = time().newEventLoop("paused callbacks");
+        Quorate client = open("a", options -> options.callbackExecutor(callbacks));
+        CompletableFuture<String> work = new CompletableFuture<>();
+
+        CompletableFuture<String> run = client.lock(NAME).runAsync(lease -> {
+            callbacks.pause(Duration.ofSeconds(1));
+            ((TicketLease) lease).lose(Lease.LossCause.SESSION_CLOSED);
+            return work;
+        });
+        settle();
+
+        assertThat(work).isCancelled();
+        assertThat(run).isCompletedExceptionally();
     }
 }

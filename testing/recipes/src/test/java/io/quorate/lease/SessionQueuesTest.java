@@ -200,4 +200,28 @@ final class SessionQueuesTest extends ScriptedQueues {
         assertThat(live.sizeOf(QUEUE)).isEqualTo(2);
         assertThat(session.watched).hasSize(64 + 2);
     }
+
+    @Test
+    void waiterThatLeavesDuringASuspensionRemovesItsTicket() {
+        Recorder own = waitsBehindAnother();
+        session.becomes(SessionState.SUSPENDED);
+
+        live.leave(own);
+        live.leave(own);
+
+        assertThat(session.dequeued).hasSize(1);
+    }
+
+    @Test
+    void ticketThatArrivesAfterItsWaiterHasLeftIsRemoved() {
+        LocalQueue queue = new LocalQueue(session, QUEUE);
+        Recorder own = new Recorder(QUEUE, ALL);
+        queue.expect(own, session.enqueue(QUEUE, "x", null), true);
+        queue.leave(own);
+
+        session.ticket(0, QUEUE, 1, 0);
+
+        assertThat(session.dequeued).hasSize(1);
+        assertThat(own.events).isEmpty();
+    }
 }
