@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -166,17 +167,15 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     @Override
     public void runNow() throws InterruptedException {
-        change(requesting(), "the request for a run of " + this);
+        change(requesting(job.now()), "the request for a run of " + this);
     }
 
     @Override
     public CompletableFuture<Void> runNowAsync() {
-        return changeAsync(requesting());
+        return changeAsync(this::requesting);
     }
 
-    /** Reads the user's clock on the caller's thread, because the change runs on the event loop. */
-    private UnaryOperator<JobRecord> requesting() {
-        Instant now = job.now();
+    private UnaryOperator<JobRecord> requesting(Instant now) {
         return record -> record.requestedAt().isPresent() ? record : record.withRequest(Optional.of(now));
     }
 
@@ -187,13 +186,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     @Override
     public CompletableFuture<Void> pauseAsync(String reason) {
-        Instant now;
-        try {
-            now = job.now();
-        } catch (Throwable e) {
-            return CompletableFuture.failedFuture(UserCode.readable(e));
-        }
-        return changeAsync(pausing(reason, now));
+        return changeAsync(now -> pausing(reason, now));
     }
 
     private UnaryOperator<JobRecord> pausing(String reason, Instant now) {
@@ -203,16 +196,15 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     @Override
     public void resume() throws InterruptedException {
-        change(resuming(), "the end of the pause of " + this);
+        change(resuming(job.now()), "the end of the pause of " + this);
     }
 
     @Override
     public CompletableFuture<Void> resumeAsync() {
-        return changeAsync(resuming());
+        return changeAsync(this::resuming);
     }
 
-    private UnaryOperator<JobRecord> resuming() {
-        Instant now = job.now();
+    private UnaryOperator<JobRecord> resuming(Instant now) {
         return record -> resumed(record, now);
     }
 
@@ -236,7 +228,16 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
                         () -> job.entry().change(change));
     }
 
-    private CompletableFuture<Void> changeAsync(UnaryOperator<JobRecord> change) {
+    /** Reads the user's clock on the caller's thread, because the change runs on the event loop. */
+    private CompletableFuture<Void> changeAsync(Function<Instant, UnaryOperator<JobRecord>> changeAt) {
+        Instant now;
+        try {
+            now = job.now();
+        } catch (Throwable e) {
+            return CompletableFuture.failedFuture(UserCode.readable(e));
+        }
+        // A wrong argument throws in the call.
+        UnaryOperator<JobRecord> change = changeAt.apply(now);
         try {
             ensureOpen();
         } catch (SessionClosedException | IllegalStateException e) {

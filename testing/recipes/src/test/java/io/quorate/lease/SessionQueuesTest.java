@@ -137,10 +137,10 @@ final class SessionQueuesTest extends ScriptedQueues {
     void deletedSettingGrantsNothingAndIsCreatedAgain() {
         live.watchSetting(QUEUE, SETTING);
         session.termsAre(SETTING.key(), "5");
+        Recorder own = join(QUEUE, BY_SETTING);
 
         requireNonNull(session.watched.get(SETTING.key()))
                 .onBatch(new WatchBatch(9, false, false, List.of(new WatchBatch.Change.Removed(SETTING.key()))));
-        Recorder own = join(QUEUE, BY_SETTING);
         session.ticket(0, QUEUE, 0);
 
         assertThat(own.events).isEmpty();

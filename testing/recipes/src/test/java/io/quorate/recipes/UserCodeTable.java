@@ -109,6 +109,7 @@ final class UserCodeTable {
                 new Row("ScheduledJob.Builder.clock", user -> timing(user, OFTEN, () -> user.returning(user.now()))),
                 clock(job -> job.pauseAsync("maintenance")),
                 clock(ScheduledJob::runNowAsync),
+                clock(ScheduledJob::resumeAsync),
                 new Row(
                         "ScheduledJob.builder",
                         user -> timing(user, after -> user.returning(OFTEN.next(after)), user::now)));
