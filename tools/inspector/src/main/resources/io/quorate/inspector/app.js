@@ -1,5 +1,5 @@
 import { render } from './preact.mjs';
-import { html, Chart, duration, number, plural, post, token } from './parts.js';
+import { html, Chart, duration, number, plural, post, token, visible } from './parts.js';
 import { ConfigDialog } from './config.js';
 import { SECTIONS, spark } from './sections.js';
 
@@ -254,7 +254,7 @@ function Page() {
 }
 
 function draw() {
-  document.title = [SECTIONS[place().section].title, cluster(), backend(), 'Quorate'].filter(Boolean).join(' · ');
+  document.title = [SECTIONS[place().section].title, cluster(), backend(), 'Quorate'].filter(Boolean).map(visible).join(' · ');
   render(html`<${Page} />`, document.body);
   if (state.section !== place().section) {
     state.section = place().section;

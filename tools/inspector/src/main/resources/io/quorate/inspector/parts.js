@@ -7,12 +7,18 @@ const INVISIBLE = /(?!\t|\r?\n)[\p{C}\p{Zl}\p{Zp}\u034f\u115f\u1160\u17b4\u17b5\
 const escapeUnit = (unit) => '\\u' + unit.charCodeAt(0).toString(16).padStart(4, '0');
 
 /** Escapes the text of an element, so that a name cannot reverse its line or hide a part of itself. */
-function visible(child) {
+export function visible(child) {
   if (Array.isArray(child)) return child.map(visible);
   return typeof child === 'string' ? child.replace(INVISIBLE, (found) => found.split('').map(escapeUnit).join('')) : child;
 }
 
-export const html = htm.bind((type, props, ...children) => h(type, props, ...visible(children)));
+/** Matches the attributes that a browser shows or reads aloud. The value of a field must stay as it is stored. */
+const SHOWN = /^(title|placeholder|alt|label|aria-.*)$/;
+
+const visibleProps = (props) =>
+  Object.fromEntries(Object.entries(props ?? {}).map(([name, value]) => [name, SHOWN.test(name) ? visible(value) : value]));
+
+export const html = htm.bind((type, props, ...children) => h(type, visibleProps(props), ...visible(children)));
 
 // ---- requests with the token
 

@@ -174,6 +174,18 @@ final class InspectorPageTest {
         await().atMost(WAIT_LIMIT).until(() -> text().contains("shop-1"));
 
         assertThat(text()).contains("evil\\u202e\\u009b").doesNotContain("\u202e", "\u009b");
+
+        browser.executeScript("""
+                const json = Response.prototype.json;
+                Response.prototype.json = async function () {
+                  return { ...await json.call(this), cluster: 'eu\\u202e', place: 'db\\u009b' };
+                };""");
+        await().atMost(WAIT_LIMIT).until(() -> text().contains("eu\\u202e"));
+
+        assertThat(browser.getPageSource())
+                .contains(
+                        "title=\"Cluster eu\\u202e\"", "aria-label=\"evil\\u202e\\u009b\"", "<title>Locks · eu\\u202e")
+                .doesNotContain("\u202e", "\u009b");
     }
 
     /** Kills the leader, releases the lock, and waits until the page shows the next holder. */
