@@ -3,10 +3,10 @@ package io.quorate.config;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Entry;
-import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.config.ConfigPublisher.Content;
@@ -113,14 +113,17 @@ record ConfigStore(RecipeContext context, Session session, String name, ConfigKe
      */
     Commit.Builder replaceHead(ConfigTree tree, Head next, List<Key> revisions) {
         Commit.Builder commit = Commit.builder();
-        tree.headEntry()
-                .ifPresentOrElse(
-                        head -> commit.update(head, next.format()), () -> commit.create(keys.head(), next.format()));
+        writeHead(commit, tree, next.format());
         revisions.stream()
                 .filter(key -> !next.keeps(ConfigKeys.numberOf(key)))
                 .limit(session.capabilities().maxCommitSize() - 4)
                 .forEach(commit::delete);
         return commit;
+    }
+
+    /** The commit fails unless the head is still as it was read. */
+    private void writeHead(Commit.Builder commit, ConfigTree tree, Bytes value) {
+        tree.headEntry().ifPresentOrElse(head -> commit.update(head, value), () -> commit.create(keys.head(), value));
     }
 
     /** Describes a head for the audit log. */
@@ -133,7 +136,7 @@ record ConfigStore(RecipeContext context, Session session, String name, ConfigKe
         try {
             return describe(tree.head());
         } catch (InvalidConfigException e) {
-            return "a damaged configuration";
+            return "a damaged or partly deleted configuration";
         }
     }
 
@@ -169,8 +172,12 @@ record ConfigStore(RecipeContext context, Session session, String name, ConfigKe
         AuditedAction action = context.auditLog()
                 .action(count < ops.size() ? "config delete in part" : "config delete", name)
                 .replacing(describeOrDamaged(tree));
-        List<Guard> guards = tree.headEntry().map(Guard::unchanged).stream().toList();
-        return call.commit(session, new Commit(guards, ops.subList(0, count)), action)
+        Commit.Builder commit = Commit.builder();
+        ops.subList(0, count).forEach(commit::op);
+        if (count < ops.size()) {
+            writeHead(commit, tree, Head.DELETING);
+        }
+        return call.commit(session, commit.build(), action)
                 .thenCompose(done ->
                         count < ops.size() ? delete(call) : removeParents().thenApply(removed -> true))
                 .thenApply(rest -> true)

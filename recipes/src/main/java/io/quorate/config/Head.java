@@ -30,6 +30,9 @@ record Head(long last, List<Long> history, int limit, Optional<Canary> canary, S
     /** The head of a configuration that was never published. */
     static final Head NONE = new Head(0, List.of(0L), ConfigUpdate.DEFAULT_HISTORY, Optional.empty(), "");
 
+    /** Replaces the head during a deletion that needs several commits, so that no client uses the remaining part. */
+    static final Bytes DELETING = Bytes.utf8("deleting");
+
     private static final Pattern ANY_VERSION = Pattern.compile("quorate configuration (\\d+)");
 
     long published() {
@@ -81,10 +84,14 @@ record Head(long last, List<Long> history, int limit, Optional<Canary> canary, S
     /**
      * Reads a head.
      *
-     * @throws InvalidConfigException if a newer version has written it, or it is damaged
+     * @throws InvalidConfigException if a newer version has written it, or it is damaged or being deleted
      */
     static Head parse(Entry entry) {
         Bytes value = entry.optionalValue().orElse(Bytes.EMPTY);
+        if (value.equals(DELETING)) {
+            throw new InvalidConfigException(
+                    "the configuration of " + entry.key() + " is deleted in part; delete it again");
+        }
         Optional<Fields> fields = Fields.parse(PortableConfig.HEAD, value);
         Matcher version = ANY_VERSION.matcher(PlainText.of(value.toByteArray()));
         if (fields.isEmpty() && version.lookingAt()) {

@@ -14,9 +14,16 @@ public final class InvalidConfigException extends QuorateException {
 
     private final transient List<String> problems;
 
-    /** Creates an exception that lists everything that is wrong; at least one problem. */
+    /**
+     * Creates an exception that lists everything that is wrong.
+     *
+     * @throws IllegalArgumentException if the list is empty
+     */
     public InvalidConfigException(List<String> problems) {
         super(Outcome.DID_NOT_HAPPEN, "invalid configuration: " + String.join("; ", problems), null);
+        if (problems.isEmpty()) {
+            throw new IllegalArgumentException("an InvalidConfigException needs at least one problem");
+        }
         this.problems = problems.stream().map(Printable::printable).toList();
     }
 

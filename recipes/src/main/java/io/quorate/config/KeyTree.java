@@ -78,6 +78,10 @@ final class KeyTree {
         return text;
     }
 
+    boolean isRead() {
+        return read;
+    }
+
     boolean hasText() {
         return text != null;
     }

@@ -213,7 +213,7 @@ final class Publish {
                 }
                 List<Instance> known =
                         instances.stream().map(InstanceEntry::instance).toList();
-                RolloutRun.problem(update.baseRevision(), canaryInstances(), answers.answering(), known)
+                RolloutRun.problem(update.baseRevision(), canaryInstances(), true, answers.answering(), known)
                         .ifPresent(problem -> {
                             throw new RolloutWithdrawnException(update.baseRevision(), problem);
                         });

@@ -61,6 +61,7 @@ final class Redaction {
     private static String mask(String reason, List<String> secrets) {
         BitSet hidden = new BitSet();
         for (String secret : secrets) {
+            hideAbbreviated(reason, secret, hidden);
             for (int at = reason.indexOf(secret); at >= 0; at = reason.indexOf(secret, at + 1)) {
                 int end = at + secret.length();
                 if (!isInsideWord(reason, at) && !isInsideWord(reason, end)) {
@@ -75,6 +76,18 @@ final class Redaction {
             shown = hidden.nextClearBit(at);
         }
         return masked.append(reason, shown, reason.length()).toString();
+    }
+
+    /** A long reason arrives abbreviated, so it may end with the beginning of a value. */
+    private static void hideAbbreviated(String reason, String secret, BitSet hidden) {
+        if (reason.endsWith("…")) {
+            int end = reason.length() - 1;
+            for (int length = SHORTEST; length < secret.length(); length++) {
+                if (reason.regionMatches(end - length, secret, 0, length)) {
+                    hidden.set(end - length, end);
+                }
+            }
+        }
     }
 
     private static boolean isInsideWord(String text, int position) {

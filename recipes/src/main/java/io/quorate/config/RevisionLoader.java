@@ -48,6 +48,10 @@ final class RevisionLoader {
     private @Nullable ConfigEntries plain;
     private ConfigSelector.@Nullable Offer offered;
     private boolean isReading;
+    private String rollout = "";
+
+    /** The watcher never returns to a rollout that it has left, so that the publisher cannot miss the interruption. */
+    private String leftRollout = "";
 
     RevisionLoader(Executor executor, Consumer<ConfigSelector.Offer> offers) {
         this.executor = executor;
@@ -73,6 +77,7 @@ final class RevisionLoader {
                     store.name(),
                     next.root());
         }
+        rollout = head.rollout();
         Target target = new Target(
                 store,
                 next.headEntry().map(Entry::createRevision).orElse(0L),
@@ -80,6 +85,7 @@ final class RevisionLoader {
                 head.canary()
                         .filter(canary ->
                                 canary.instances().contains(store.session().id()))
+                        .filter(canary -> !canary.isRollout() || !rollout.equals(leftRollout))
                         .map(Canary::revision),
                 Optional.of(plain).filter(any -> head.published() == 0));
         if (!target.equals(wanted)) {
@@ -92,6 +98,7 @@ final class RevisionLoader {
     void leaveCanary() {
         if (offered != null && offered.canary().isPresent()) {
             wanted = null;
+            leftRollout = rollout;
             offer(offered.withoutCanary());
         }
     }

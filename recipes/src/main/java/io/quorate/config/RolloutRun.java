@@ -139,7 +139,10 @@ final class RolloutRun {
             return completedFuture(true);
         }
         baked = chosen;
-        return await(plan.applyTimeout(), () -> requireSound() && late().isEmpty())
+        return await(plan.applyTimeout(), () -> {
+                    requireSound(false);
+                    return late().isEmpty();
+                })
                 .thenComposeAsync(
                         isApplied -> {
                             if (!isApplied) {
@@ -151,7 +154,10 @@ final class RolloutRun {
                                     .toList();
                             progress.accept("running on " + names(onCanary().toList())
                                     + (unchecked.isEmpty() ? "" : "; no health check on " + names(unchecked)));
-                            return await(plan.bakeTime(), () -> !requireSound());
+                            return await(plan.bakeTime(), () -> {
+                                requireSound(true);
+                                return false;
+                            });
                         },
                         executor)
                 .thenRun(() -> progress.accept("no problem for " + plan.bakeTime()));
@@ -168,24 +174,28 @@ final class RolloutRun {
                 .toList();
     }
 
-    private boolean requireSound() {
+    private void requireSound(boolean isApplied) {
         Optional<String> problem = head.rollout().equals(marker.name())
-                ? problem(revision, baked, status().instances(), known)
+                ? problem(revision, baked, isApplied, status().instances(), known)
                 : Optional.of("an operator has ended it");
         problem.ifPresent(reason -> {
             throw new RolloutWithdrawnException(revision, reason);
         });
-        return true;
     }
 
     /**
      * Returns why a canary must be withdrawn.
      *
+     * @param isApplied whether all instances of the canary have begun to run it
      * @param present the instances that are known to be alive
      * @param known further instances, for their names
      */
     static Optional<String> problem(
-            long revision, List<SessionId> canary, List<Instance> present, Collection<Instance> known) {
+            long revision,
+            List<SessionId> canary,
+            boolean isApplied,
+            List<Instance> present,
+            Collection<Instance> known) {
         for (Instance instance : present) {
             Optional<String> problem = instance.refusal()
                     .filter(refusal -> refusal.revision() == revision)
@@ -193,6 +203,10 @@ final class RolloutRun {
                     .or(() -> instance.problem().filter(any -> instance.revision() == revision));
             if (problem.isPresent()) {
                 return Optional.of(instance.owner() + " " + problem.get());
+            }
+            boolean runsAnother = instance.origin().isPresent() && instance.revision() != revision;
+            if (isApplied && runsAnother && canary.contains(instance.session())) {
+                return Optional.of(instance.owner() + " no longer runs it");
             }
         }
         Set<SessionId> missing = new HashSet<>(canary);

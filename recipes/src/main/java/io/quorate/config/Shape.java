@@ -26,9 +26,6 @@ sealed interface Shape {
     @Nullable
     Object read(@Nullable KeyTree node, String path, List<String> problems);
 
-    /** Returns the name of the type for messages. */
-    String description();
-
     /** Replaces the segments of a path below this component by the names of the components that they stand for. */
     default void respell(List<String> path) {}
 
@@ -83,11 +80,6 @@ sealed interface Shape {
         }
 
         @Override
-        public String description() {
-            return element.description();
-        }
-
-        @Override
         public void respell(List<String> path) {
             element.respell(path);
         }
@@ -133,11 +125,6 @@ sealed interface Shape {
         }
 
         @Override
-        public String description() {
-            return "a list";
-        }
-
-        @Override
         public void respell(List<String> path) {
             respellBelowFirst(path, element);
         }
@@ -156,11 +143,6 @@ sealed interface Shape {
                     .forEach((name, child) ->
                             elements.put(name, element.read(child, KeyTree.join(path, name), problems)));
             return problems.size() > before ? null : Collections.unmodifiableMap(elements);
-        }
-
-        @Override
-        public String description() {
-            return "a group of keys";
         }
 
         @Override
@@ -184,7 +166,11 @@ sealed interface Shape {
             }
             KeyTree standIn = new KeyTree();
             standIn.put(List.of(), path, defaultValue);
-            return shape.read(standIn, path, problems);
+            Object value = shape.read(standIn, path, problems);
+            if (!standIn.isRead() && !defaultValue.isBlank()) {
+                problems.add(path + ": a group of keys has no text; put @DefaultValue on single values only");
+            }
+            return value;
         }
     }
 
@@ -218,11 +204,6 @@ sealed interface Shape {
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("cannot make a " + type.getName(), e);
             }
-        }
-
-        @Override
-        public String description() {
-            return "a group of keys";
         }
 
         @Override

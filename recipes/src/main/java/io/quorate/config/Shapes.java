@@ -1,5 +1,7 @@
 package io.quorate.config;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.internal.Durations;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InaccessibleObjectException;
@@ -169,14 +171,8 @@ final class Shapes {
         }
         return new Shape.Scalar(
                 "one of " + String.join(", ", constants.keySet()),
-                text -> {
-                    String name = text.strip().replace('-', '_');
-                    return constants.entrySet().stream()
-                            .filter(constant -> constant.getKey().equalsIgnoreCase(name))
-                            .findFirst()
-                            .orElseThrow()
-                            .getValue();
-                },
+                text -> requireNonNull(
+                        constants.get(KeySpelling.nameOf(text.strip().replace('-', '_'), constants.keySet()))),
                 false);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,5 +47,25 @@ final class ConfigInputTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ConfigUpdate.create().because("x".repeat(1025)))
                 .withMessage("a comment has at most 1024 characters, but this one has 1025");
+    }
+
+    @Test
+    void limitsOfAnUpdateAreInclusive() {
+        ConfigUpdate update = ConfigUpdate.create();
+
+        update.checkWithin(Duration.ofMillis(1))
+                .checkWithin(Duration.ofHours(1))
+                .asCanaryForPercent(100)
+                .set("x".repeat(1024), "1")
+                .remove("a\nb")
+                .requireValidKeys();
+        assertThatIllegalArgumentException().isThrownBy(() -> update.checkWithin(Duration.ofNanos(999_999)));
+        assertThatIllegalArgumentException().isThrownBy(() -> update.checkWithin(Duration.ofSeconds(3601)));
+        assertThatIllegalArgumentException().isThrownBy(() -> update.keepHistory(0));
+        assertThatIllegalArgumentException().isThrownBy(() -> update.keepHistory(1001));
+        assertThatIllegalArgumentException().isThrownBy(() -> update.asCanaryFor(List.of()));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> update.asCanaryForPercent(101))
+                .withMessageEndingWith("has 101 percent");
     }
 }

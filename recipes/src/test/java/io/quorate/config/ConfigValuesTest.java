@@ -2,7 +2,17 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Bytes;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.SessionId;
+import io.quorate.config.ConfigPublisher.Canary;
+import io.quorate.config.ConfigPublisher.Revision;
+import io.quorate.config.internal.PortableConfig;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -41,5 +51,70 @@ final class ConfigValuesTest {
     @ValueSource(strings = {"0B", "1025B", "3KiB", "1025KiB", "3MiB", "1025MiB", "3GiB"})
     void sizeIsWrittenInTheLargestUnitThatDividesIt(String text) {
         assertThat(DataSize.parse(text)).hasToString(text).isLessThan(DataSize.parse("1TiB"));
+    }
+
+    @Test
+    void eachOptionOfAnUpdateSurvivesLaterCalls() {
+        ConfigUpdate first = ConfigUpdate.rollbackTo(3)
+                .on(7)
+                .by("ana")
+                .because("spring")
+                .force()
+                .requireAnswer()
+                .checkWithin(Duration.ofSeconds(9))
+                .forLaterRelease("tax")
+                .asCanaryForPercent(5)
+                .keepHistory(4)
+                .remove("min");
+
+        ConfigUpdate update = first.set("max", "1").forLaterRelease("fee");
+
+        assertThat(update.baseRevision()).isEqualTo(3);
+        assertThat(update.expectedRevision()).hasValue(7);
+        assertThat(List.of(update.author(), update.comment())).containsExactly("ana", "spring");
+        assertThat(List.of(update.isForced(), update.requiresAnswer())).containsOnly(true);
+        assertThat(update.promotion(8).checkTimeout()).contains(Duration.ofSeconds(9));
+        assertThat(update.canary()).contains(new CanaryTarget.Share(5, true));
+        assertThat(update.historyLimit()).hasValue(4);
+        assertThat(update.laterKeys()).containsExactly("fee", "tax");
+        assertThat(update.changes()).containsOnlyKeys("min", "max");
+        assertThat(first.laterKeys()).containsExactly("tax");
+        assertThat(first.changes()).containsOnlyKeys("min");
+    }
+
+    @Test
+    void revisionKeepsItsTimeThroughSeveralBackups() {
+        Entry original = entry(new StoredRevision(0, "ana", "spring", ENTRIES).format(), 1_000);
+        Entry restored = entry(PortableConfig.portableValue(original).orElseThrow(), 2_000);
+
+        for (Entry entry : List.of(original, restored)) {
+            StoredRevision stored = StoredRevision.parse(entry).orElseThrow();
+            assertThat(stored.entries()).isEqualTo(ENTRIES);
+            assertThat(stored.describe(entry)).isEqualTo(new Revision(4, "ana", "spring", Instant.ofEpochMilli(1_000)));
+        }
+        assertThat(PortableConfig.portableValue(restored)).isEmpty();
+    }
+
+    @Test
+    void canaryLosesItsSessionsInABackup() {
+        Head published = Head.NONE.publish(1);
+        Head head = published.withCanary(new Canary(2, List.of(new SessionId(7)), false, "ana", "spring"), "");
+
+        Bytes portable = PortableConfig.portableValue(entry(head.format(), 1)).orElseThrow();
+
+        assertThat(Head.parse(entry(portable, 2)))
+                .isEqualTo(published.withCanary(new Canary(2, List.of(), false, "ana", "spring"), ""));
+        assertThat(PortableConfig.portableValue(entry(published.format(), 1))).isEmpty();
+    }
+
+    @Test
+    void backupLeavesForeignAndTornValuesAlone() {
+        for (Bytes value : List.of(Bytes.EMPTY, Bytes.of(new byte[100]), Bytes.utf8(PortableConfig.REVISION + "\0"))) {
+            assertThat(PortableConfig.portableValue(entry(value, 1))).isEmpty();
+        }
+    }
+
+    private static Entry entry(Bytes value, long createdMillis) {
+        return new Entry(Key.of("/shop/4"), value, 1, 1, null, Instant.ofEpochMilli(createdMillis));
     }
 }

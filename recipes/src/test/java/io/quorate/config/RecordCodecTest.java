@@ -1,6 +1,7 @@
 package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Bytes;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -287,6 +289,80 @@ final class RecordCodecTest {
         assertThat(DataSize.parse("2GB").bytes()).isEqualTo(2_000_000_000L);
         assertThatThrownBy(() -> DataSize.parse("9999999TiB")).hasMessageContaining("8 EiB");
         assertThatThrownBy(() -> DataSize.parse("-1")).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void constantsThatDifferOnlyInCaseAreNotConfused() {
+        enum Rate {
+            Mbps,
+            MBps
+        }
+        record Link(Rate unit) {}
+
+        assertThat(decode(Link.class, Map.of("unit", "MBps")).unit()).isEqualTo(Rate.MBps);
+        assertThat(decode(Link.class, Map.of("unit", "Mbps")).unit()).isEqualTo(Rate.Mbps);
+        assertThatThrownBy(() -> decode(Link.class, Map.of("unit", "mbps"))).hasMessageContaining("one of Mbps, MBps");
+    }
+
+    @Test
+    void defaultThatWouldBeIgnoredIsRefused() {
+        record Port(@DefaultValue("80") int number) {}
+        record OfMap(@DefaultValue("a=1") Map<String, Integer> group) {}
+        record OfList(@DefaultValue("443") List<Port> group) {}
+        record OfRecord(@DefaultValue("443") Optional<Port> group) {}
+        record Blank(@DefaultValue("") Optional<Port> group) {}
+
+        for (Class<?> type : List.of(OfMap.class, OfList.class, OfRecord.class)) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> ConfigCodec.ofRecord(type))
+                    .withMessageContaining("group: a group of keys has no text");
+        }
+        assertThat(decode(Blank.class, Map.of()).group()).contains(new Port(80));
+    }
+
+    private record Groups(List<Pool> list, Map<String, Pool> map, Optional<Pool> optional, List<Integer> ports) {}
+
+    @Test
+    void missingOrBlankCollectionsAreEmpty() {
+        assertThat(decode(Groups.class, Map.of("ports", " ")))
+                .isEqualTo(new Groups(List.of(), Map.of(), Optional.empty(), List.of()));
+    }
+
+    @Test
+    void componentsOfElementsMayBeSpelledDifferently() {
+        Pool pool = new Pool(2, Duration.ofSeconds(30));
+
+        assertThat(decode(Groups.class, Map.of("list/0/max-size", "2", "map/a/max_size", "2", "optional/MAXSIZE", "2")))
+                .isEqualTo(new Groups(List.of(pool), Map.of("a", pool), Optional.of(pool), List.of()));
+    }
+
+    @Test
+    void otherAnnotationsDoNotMakeAComponentNullable() {
+        record Named(@NonNull String name) {}
+
+        assertThatThrownBy(() -> decode(Named.class, Map.of())).hasMessageContaining("name: missing");
+    }
+
+    @Test
+    void secretsInCollectionsAreNeverReportedAsPlain() {
+        record Vault(String user, Secret pin, List<Secret> keys, Map<String, Secret> tokens) {}
+        ConfigEntries entries =
+                ConfigEntries.ofText(Map.of("user", "a", "pin", "1", "keys", "2,3", "tokens.a", "4", "other", "5"));
+        KeyUsage usage = new KeyUsage();
+
+        ConfigCodec.ofRecord(Vault.class).decode(entries, usage);
+
+        assertThat(entries.keys()).filteredOn(usage::isPlain).containsExactly("user");
+        assertThat(entries.keys()).filteredOn(usage::isSecret).containsExactly("keys", "pin", "tokens.a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ratio, NaN", "ratio, 1e999", "share, 1e39", "small, 128", "letter, xy", "ports, '80,'"})
+    void valueThatDoesNotFitIsRefusedAndNotCut(String key, String value) {
+        Map<String, String> wrong = new LinkedHashMap<>(COMPLETE);
+        wrong.put(key, value);
+
+        assertThatThrownBy(() -> decode(Everything.class, wrong)).hasMessageContainingAll(key, "the value is not");
     }
 
     private static List<String> componentsOf(Class<?> type) {

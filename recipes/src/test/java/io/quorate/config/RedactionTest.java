@@ -1,6 +1,7 @@
 package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
@@ -20,10 +21,28 @@ final class RedactionTest {
             tiger, zebra, horse    | tiger; zebra; horse         | ***; ***; ***
             password: tiger        | password 'tiger' is weak    | password '***' is weak
             {"password":["tiger"]} | password 'tiger' is weak    | password '***' is weak
+            tiger, zebra           | no tiger or zebra           | no *** or ***
+            tigerlily              | a tiger…                    | a ***…
+            tigerlily              | a tige…                     | a tige…
+            tigerlily              | a tiger!                    | a tiger!
             ab-ab-                 | ab-ab-ab-                   | ***
             """)
     void valuesAreMaskedAsWholeWords(String value, String reason, String shown) {
         assertThat(Redaction.apply(List.of(reason), ConfigEntries.ofText(Map.of("key", value))))
                 .containsExactly(shown);
+    }
+
+    /** An exception cuts a long reason before the values are masked. */
+    @ParameterizedTest
+    @CsvSource({"0, 900", "3000, 200", "3001, 200", "3002, 200", "3970, 3"})
+    void valueAtTheEndOfAnAbbreviatedReasonIsMasked(int position, int lines) {
+        String key = "hunter2\n".repeat(lines);
+        String start = "x".repeat(position) + " bad key: ";
+        CheckedCodec<ConfigEntries> codec = new CheckedCodec<>(ConfigCodec.raw(), List.of(any -> List.of(start + key)));
+
+        assertThatThrownBy(() -> codec.decode(ConfigEntries.ofText(Map.of("key", key))))
+                .isInstanceOfSatisfying(
+                        InvalidConfigException.class,
+                        e -> assertThat(e.problems()).containsExactly(start + "***…"));
     }
 }

@@ -18,6 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -97,7 +99,9 @@ final class JacksonCodecTest {
 
     @Test
     void errorNamesThePathAndNeverTheValue() {
-        assertRefused("{\"name\": \"shop\", \"pool\": {\"maxSize\": \"hunter2\", \"hosts\": []}}", "pool/maxSize: ");
+        assertRefused(
+                "{\"name\": \"shop\", \"pool\": {\"maxSize\": \"hunter2\", \"hosts\": []}}",
+                "pool/maxSize: missing, or not a int");
         assertRefused(
                 "{\"name\": \"shop\", \"pool\": {\"maxSize\": 3, \"hosts\": [], \"x\": \"hunter2\"}}",
                 "pool/x: unknown key");
@@ -149,8 +153,7 @@ final class JacksonCodecTest {
         Reports reports = new Reports();
 
         codec.decode(ConfigEntries.ofText(Map.of("app", "{\"name\": \"a\", \"pool\": null}")), reports);
-        assertThatThrownBy(() -> JacksonCodec.of(new ObjectMapper(), Login.class)
-                        .decode(ConfigEntries.ofText(Map.of("login", "{}")), reports))
+        assertThatThrownBy(() -> codecOf(Login.class).decode(ConfigEntries.ofText(Map.of("login", "{}")), reports))
                 .isInstanceOf(InvalidConfigException.class);
 
         assertThat(reports.lines).containsExactly("app: plain", "login: secret");
@@ -160,6 +163,53 @@ final class JacksonCodecTest {
     void moreThanOneEntryIsNoDocument() {
         assertThatThrownBy(() -> codec.decode(ConfigEntries.ofText(Map.of("a", "{}", "b", "{}"))))
                 .hasMessageContaining("[a, b]");
+    }
+
+    @Test
+    void documentWhoseTypeIsOpenCountsAsASecret() {
+        record Wildcard(List<?> values) {}
+        record Anything(Map<String, Object> values) {}
+
+        for (Class<?> type : List.of(Wildcard.class, Anything.class)) {
+            Reports reports = new Reports();
+            codecOf(type).decode(ConfigEntries.ofText(Map.of("app", "{\"values\": null}")), reports);
+
+            assertThat(reports.lines).containsExactly("app: secret");
+        }
+    }
+
+    @Test
+    void watcherReportsAtMostAHundredUnknownProperties() {
+        Reports reports = new Reports();
+        String document = IntStream.range(0, 102)
+                .mapToObj(i -> "\"k" + i + "\": 1")
+                .collect(Collectors.joining(",", "{\"name\": \"a\", \"pool\": null,", "}"));
+
+        assertThat(codec.decode(ConfigEntries.ofText(Map.of("app", document)), reports)
+                        .name())
+                .isEqualTo("a");
+        assertThat(reports.lines).hasSize(100);
+    }
+
+    @Test
+    void nullIsNeitherADocumentNorANumber() {
+        assertRefused("null", "the document is null");
+        assertRefused("{\"name\": \"a\", \"pool\": {\"maxSize\": null, \"hosts\": []}}", "pool/maxSize: missing");
+    }
+
+    @Test
+    void typeThatJacksonCannotCreateIsNamedByItsPath() {
+        record Job(Runnable task) {}
+
+        assertThatThrownBy(() -> codecOf(Job.class).decode(ConfigEntries.ofText(Map.of("app", "{\"task\": {}}"))))
+                .hasMessageEndingWith("task: does not fit");
+    }
+
+    /** Returns a codec with the version of Jackson that this run tests. */
+    private <T> ConfigCodec<T> codecOf(Class<T> type) {
+        return codec instanceof JacksonCodec
+                ? JacksonCodec.of(new ObjectMapper(), type)
+                : Jackson3Codec.of(new tools.jackson.databind.ObjectMapper(), type);
     }
 
     private void assertRefused(String document, String reason) {

@@ -3,10 +3,13 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
+import io.quorate.config.ConfigPublisher.Content;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.config.ConfigSnapshot.Origin;
+import io.quorate.spi.Session;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.RecipeContract;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -312,6 +316,230 @@ final class ConfigCheckTest extends RecipeContract {
         settle();
 
         assertThat(watcher.current().value().max()).isEqualTo(4);
+    }
+
+    @Test
+    void codecThatRefusesWithoutAReasonStillRefuses() {
+        ConfigWatcher<Limits> watcher = start("a", ConfigWatcher.builder(NAME, entries -> {
+            if (!entries.isEmpty()) {
+                throw new InvalidConfigException(List.of());
+            }
+            return new Limits(1, 2);
+        }));
+
+        assertThatThrownBy(() -> publish(max(5))).isInstanceOf(ConfigRefusedException.class);
+        publish(max(5).force());
+
+        assertThat(watcher.rejection()).isPresent();
+    }
+
+    @Test
+    void promotionWithChangesIsANewRevision() {
+        ConfigWatcher<Limits> watcher = start("a");
+        publish(max(5).asCanaryForPercent(1));
+
+        assertThat(publish(ConfigUpdate.promote(1).set("min", "2")).revision()).isEqualTo(2);
+
+        assertThat(watcher.current().value()).isEqualTo(new Limits(2, 5));
+    }
+
+    @Test
+    void promotionOfAnEarlierCanaryIsRefused() {
+        publish(max(4));
+        start("a");
+        publish(max(5).asCanaryForPercent(1));
+        await(publisher.withdrawCanaryAsync());
+        publish(max(6).asCanaryForPercent(1));
+
+        assertThatThrownBy(() -> publish(ConfigUpdate.promote(1))).hasMessageContaining("is not the running canary");
+        assertThatThrownBy(() -> publish(ConfigUpdate.promote(2))).hasMessageContaining("is not the running canary");
+    }
+
+    @Test
+    void forcedReplacementByThePublishedEntriesEndsACanary() {
+        publish(max(4));
+        ConfigWatcher<Limits> watcher = start("a");
+        publish(max(5).asCanaryForPercent(1));
+
+        publish(ConfigUpdate.replaceAll(await(publisher.currentAsync()).entries())
+                .force());
+
+        assertThat(watcher.current().value().max()).isEqualTo(4);
+    }
+
+    @Test
+    void onlyAPromotionInheritsFromTheRunningCanary() {
+        start("a");
+        start("b");
+        publish(max(5).by("ana").because("spring").asCanaryForPercent(100));
+
+        publish(ConfigUpdate.promote(1).by("bo").asCanaryForPercent(1));
+        assertThat(onCanary()).containsExactly("a", "b");
+        assertThat(await(publisher.statusAsync()).canary().orElseThrow().toString())
+                .contains("ana", "spring");
+
+        publish(max(6).by("cy").because("summer").asCanaryForPercent(1).force());
+        assertThat(onCanary()).containsExactly("a");
+        assertThat(await(publisher.statusAsync()).canary().orElseThrow().toString())
+                .contains("cy", "summer");
+    }
+
+    @Test
+    void checkOfACanaryAsksOnlyItsInstances() throws InterruptedException {
+        start("a");
+        start("b", watcher().require(limits -> limits.max() > 5, "too small"));
+        ConfigUpdate canary = max(5).asCanaryFor(List.of("a"));
+
+        assertThat(publisher.check(canary).answers()).singleElement().asString().contains("owner=a");
+        assertThatThrownBy(() -> publisher.check(max(5).asCanaryFor(List.of("x"))))
+                .hasMessageContaining("is for x");
+        publish(canary);
+        assertThat(publisher.check(max(7))).hasToString("canary 1 is running; promote or withdraw it first");
+        assertThat(publisher.withdrawCanary()).isTrue();
+        assertThat(publisher.withdrawCanary()).isFalse();
+    }
+
+    @Test
+    void timeOfACheckIsAddedToTheOperationTimeout() throws InterruptedException {
+        startHanging("b");
+        startHanging("a");
+        ConfigUpdate patient =
+                max(5).checkWithin(clients().get(0).context().operationTimeout().plusSeconds(1));
+
+        assertThat(publisher.check(patient).silent()).containsExactly("a", "b");
+        assertThat(publisher.publish(patient).revision()).isEqualTo(1);
+    }
+
+    @Test
+    void secondAttemptDoesNotWaitForASilentInstanceAgain() {
+        startHanging("a");
+        var waiting = publisher.publishAsync(max(5).checkWithin(Duration.ofSeconds(10)));
+        settle();
+
+        publish(max(6).force());
+        model.time().advance(Duration.ofSeconds(10));
+
+        assertThat(waiting).isCompleted();
+    }
+
+    @Test
+    void canarySurvivesAShortCut() {
+        ConfigWatcher<Limits> watcher = start("a");
+        publish(max(5).asCanaryForPercent(1));
+        Session session = session(clients().get(1));
+
+        model.cut(session);
+        settle();
+        model.restore(session);
+        model.time().advance(Duration.ofSeconds(30));
+
+        assertThat(watcher.current().origin()).isEqualTo(Origin.CANARY);
+    }
+
+    @Test
+    void deletionDoesNotResetAnInstanceToItsDefaults() {
+        publish(max(4));
+        ConfigWatcher<Limits> watcher = start("a");
+        publish(max(5).asCanaryForPercent(1));
+        publish(max(6).asCanaryForPercent(1).force());
+
+        await(publisher.deleteAsync(true));
+        settle();
+
+        assertThat(watcher.current().value().max()).isEqualTo(4);
+    }
+
+    @Test
+    void lastGoodFileKeepsAPromotedCanaryButNoDefaults(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("last-good");
+        start("a", watcher().lastGoodFile(file));
+        publish(max(5).asCanaryForPercent(1));
+        assertThat(file).doesNotExist();
+        LastGoodConfig kept =
+                new LastGoodConfig(file, NAME, clients().get(0).context().backendAddress());
+
+        publish(ConfigUpdate.promote(1));
+        assertThat(kept.read()).contains(await(publisher.currentAsync()));
+
+        publish(ConfigUpdate.create().remove("max"));
+        assertThat(kept.read()).contains(new Content(2, ConfigEntries.EMPTY));
+    }
+
+    @Test
+    void outdatedFileYieldsToANewerValidRevision(@TempDir Path directory) {
+        ConfigWatcher.Builder<Limits> withFile = watcher().lastGoodFile(directory.resolve("last-good"));
+        publish(max(4));
+        start("a", withFile).close();
+        publish(max(5));
+        publish(max(0));
+        model.stopService();
+        ConfigWatcher<Limits> watcher = withFile.start(openLazily("a"));
+        assertThat(await(watcher.awaitAsync(any -> true)).value().max()).isEqualTo(4);
+
+        model.startService();
+
+        eventually(() -> watcher.current().value().max() == 5, "the newest valid revision arrives");
+        assertThat(watcher.rejection().orElseThrow().revision()).isEqualTo(3);
+    }
+
+    @Test
+    void healthCheckRunsOnlyDuringACanaryOfAnOpenWatcher() {
+        AtomicInteger checks = new AtomicInteger();
+        ConfigWatcher<Limits> watcher = start("a", watcher().healthCheck(() -> {
+            checks.incrementAndGet();
+            return List.of();
+        }));
+        publish(max(4));
+        assertThat(checks).hasValue(0);
+        publish(max(5).asCanaryForPercent(1));
+
+        watcher.close();
+        settle();
+        assertThat(checks.getAndSet(0)).isPositive();
+        model.time().advance(Duration.ofSeconds(5));
+
+        assertThat(checks).hasValue(0);
+    }
+
+    @Test
+    void fileThatIsNewerThanTheValidHistoryComesFirst(@TempDir Path directory) {
+        ConfigWatcher.Builder<Limits> withFile = watcher().lastGoodFile(directory.resolve("last-good"));
+        publish(max(4));
+        publish(max(5));
+        start("a", withFile).close();
+        model.deleteRaw(Key.of("/config-revisions/shop/2"));
+
+        assertThat(start("a", withFile).current().value().max()).isEqualTo(5);
+    }
+
+    @Test
+    void cutOfAnEarlierSessionDoesNotEndANewCanary() {
+        ConfigWatcher<Limits> watcher = start("a");
+        Session old = session(clients().get(1));
+        model.cut(old);
+        model.expire(old);
+        model.restore(old);
+        settle();
+
+        publish(max(5).asCanaryForPercent(1));
+        model.time().advance(Duration.ofSeconds(30));
+
+        assertThat(watcher.current().origin()).isEqualTo(Origin.CANARY);
+        assertThat(await(publisher.statusAsync()).instances().get(0).origin()).contains(Origin.CANARY);
+        assertThatThrownBy(() -> publish(max(6))).isInstanceOf(InvalidConfigException.class);
+    }
+
+    @Test
+    void newRevisionIsTriedAgainSoonAfterALongRefusal() {
+        AtomicBoolean isUp = new AtomicBoolean();
+        ConfigWatcher<Limits> watcher = start("a", watcher().require(any -> isUp.get(), "down"));
+        model.time().advance(Duration.ofMinutes(1));
+        publish(max(5).force());
+
+        isUp.set(true);
+        model.time().advance(Duration.ofSeconds(3));
+
+        assertThat(watcher.current().revision()).isEqualTo(1);
     }
 
     private List<String> onCanary() {

@@ -6,6 +6,8 @@ import static org.assertj.core.groups.Tuple.tuple;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
+import io.quorate.InvalidKeyException;
+import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateListener;
 import io.quorate.SessionId;
@@ -20,6 +22,7 @@ import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.RecipeContract;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -243,6 +247,142 @@ final class ConfigOperatorTest extends RecipeContract {
         assertThat(await(publisher.statusAsync()).instances())
                 .extracting(Status.Instance::origin)
                 .containsExactly(Optional.of(Origin.BACKEND));
+    }
+
+    @Test
+    void auditLogNamesEachChangeAndTheStateBefore() throws InterruptedException {
+        Quorate client = open("tool", options -> options.operator("ana", ""));
+        ConfigPublisher publisher = client.configPublisher(NAME);
+        watcher().start(open("a"));
+        ConfigUpdate whole = ConfigUpdate.replaceAll(limits(1, 2).applyTo(ConfigEntries.EMPTY));
+
+        publish(client, whole.keepHistory(5));
+        publisher.publish(whole);
+        publisher.publish(limits(1, 3).asCanaryForPercent(1));
+        publisher.withdrawCanary();
+        publisher.rollOut(limits(1, 4), Rollout.inSteps("1").bake(Duration.ZERO));
+        publisher.rollbackTo(1, "ana");
+        assertThat(publisher.delete(true)).isTrue();
+        assertThat(publisher.delete(true)).isFalse();
+
+        assertThat(await(client.admin().auditLog()))
+                .extracting(record -> record.action() + " " + record.target() + "; was " + record.replaced())
+                .containsExactlyInAnyOrder(
+                        "config apply shop: revision 1, forced, history of 5; was revision 0",
+                        "config publish shop: canary 2; was revision 1",
+                        "config withdraw shop; was revision 1, canary 2",
+                        "config publish shop: canary 3, in a rollout; was revision 1",
+                        "config promote shop: revision 3, in a rollout; was revision 1, canary 3",
+                        "config rollback shop: revision 4, from revision 1; was revision 3",
+                        "config delete shop; was revision 4");
+    }
+
+    @Test
+    void eachCallRefusesABadKey() {
+        ConfigPublisher publisher = open("a").configPublisher(NAME);
+        ConfigUpdate bad = ConfigUpdate.create().set("a\nb", "1");
+
+        assertThatThrownBy(() -> publisher.publish(bad)).isInstanceOf(InvalidKeyException.class);
+        assertThatThrownBy(() -> publisher.check(bad)).isInstanceOf(InvalidKeyException.class);
+        assertThatThrownBy(() -> publisher.checkAsync(bad)).isInstanceOf(InvalidKeyException.class);
+        assertThatThrownBy(() -> publisher.rollOutAsync(bad, Rollout.inSteps("1")))
+                .isInstanceOf(InvalidKeyException.class);
+    }
+
+    @Test
+    void plainDocumentIsListedPublishedAndDeleted() throws InterruptedException {
+        Quorate tool = open("tool");
+        ConfigPublisher publisher = tool.configPublisher(NAME);
+        Key root = ConfigKeys.of(tool, NAME).root();
+        var all = ConfigPublisher.watchAll(tool);
+        await(tool.commitAsync(Commit.builder().create(root, Bytes.EMPTY).build()));
+        assertThat(publisher.current().entries().keys()).isEmpty();
+
+        await(tool.commitAsync(Commit.builder().update(root, Bytes.utf8("{}")).build()));
+        settle();
+        assertThat(all.current()).containsOnlyKeys(NAME);
+        assertThat(publisher.publish(ConfigUpdate.document("{}")).revision()).isEqualTo(1);
+        assertThatThrownBy(() -> publisher.diff(1, 2)).hasMessageEndingWith("kept are [1]");
+
+        // The candidate of another publisher keeps the root from being removed.
+        await(tool.commitAsync(Commit.builder()
+                .createOwned(root.child(ConfigTree.CANDIDATE + 1), null)
+                .build()));
+        publisher.delete(false);
+        assertThat(publisher.current().entries().keys()).isEmpty();
+    }
+
+    @Test
+    void instanceRunsARevisionUnlessItRefusesThatOne() {
+        assertThat(instance("a", 1, Optional.of(new Status.Refusal(2, "a bad canary")))
+                        .runs(1))
+                .isTrue();
+        assertThat(instance("a", 1, Optional.of(new Status.Refusal(1, "it was replaced")))
+                        .runs(1))
+                .isFalse();
+    }
+
+    @Test
+    void statusSaysThatALateListenerHasFailed() {
+        Quorate client = open("a");
+        ConfigWatcher<Limits> watcher = watcher().start(client);
+        publish(client, limits(1, 2));
+
+        watcher.onChange(change -> {
+            throw new IllegalStateException();
+        });
+        settle();
+
+        assertThat(await(client.configPublisher(NAME).statusAsync()).upToDate()).isEmpty();
+    }
+
+    @Test
+    void refusedFileIsReportedAndTriedAgain(@TempDir Path directory) throws IOException {
+        List<QuorateListener.Event> events = new ArrayList<>();
+        Quorate client = open("a", options -> options.listener(events::add));
+        Path file = directory.resolve("last-good");
+        LastGoodConfig kept = new LastGoodConfig(file, NAME, client.context().backendAddress());
+        kept.write(new Content(7, limits(1, 2).applyTo(ConfigEntries.EMPTY)));
+        AtomicBoolean isUp = new AtomicBoolean();
+        var builder =
+                watcher().require(any -> isUp.get(), "down").lastGoodFile(file).fallbackDelay(Duration.ZERO);
+        model.stopService();
+
+        builder.start(client);
+        settle();
+        isUp.set(true);
+        model.time().advance(Duration.ofSeconds(3));
+
+        assertThat(events)
+                .filteredOn(ConfigEvent.class::isInstance)
+                .containsExactly(
+                        new ConfigEvent.Rejected(NAME, 7, -1, "down"), new ConfigEvent.RefusalChanged(NAME, true),
+                        new ConfigEvent.Adopted(NAME, 7, Origin.LAST_GOOD_FILE),
+                                new ConfigEvent.RefusalChanged(NAME, false));
+        model.startService();
+    }
+
+    @Test
+    void refusalOfATornFileEndsWithTheWatcher(@TempDir Path directory) throws IOException {
+        List<QuorateListener.Event> events = new ArrayList<>();
+        Quorate client = open("a", options -> options.listener(events::add));
+        Path file = Files.writeString(directory.resolve("last-good"), "torn");
+        model.stopService();
+        var watcher = watcher().lastGoodFile(file).fallbackDelay(Duration.ZERO).start(client);
+        settle();
+        long before = client.context().ticker().nanos();
+
+        watcher.close();
+
+        assertThat(client.context().ticker().nanos())
+                .as("no access to the file is left to wait for")
+                .isEqualTo(before);
+        settle();
+        assertThat(events)
+                .filteredOn(ConfigEvent.RefusalChanged.class::isInstance)
+                .containsExactly(
+                        new ConfigEvent.RefusalChanged(NAME, true), new ConfigEvent.RefusalChanged(NAME, false));
+        model.startService();
     }
 
     private ConfigWatcher.Builder<Limits> watcher() {

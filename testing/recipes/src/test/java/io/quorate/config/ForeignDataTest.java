@@ -157,6 +157,26 @@ final class ForeignDataTest {
         close();
     }
 
+    @Test
+    void startSkipsADamagedRevisionInTheHistory() {
+        publish(1);
+        publish(2);
+        publish(3);
+        model.deleteRaw(Key.of("/config-revisions/shop/2"));
+        model.deleteRaw(Key.of("/config-revisions/shop/3"));
+
+        ConfigWatcher<Limit> watcher = watch();
+
+        assertThat(watcher.current().revision()).isEqualTo(1);
+        assertThat(watcher.rejection().orElseThrow().reasons().get(0))
+                .startsWith("/config-revisions/shop/3 is missing");
+        assertThat(model.await(publisher.publishAsync(
+                                ConfigUpdate.replaceAll(ConfigEntries.EMPTY).force()))
+                        .isChange())
+                .isTrue();
+        close();
+    }
+
     /** Places below each part of a configuration. Some have children, which keep their parent from being deleted. */
     private static List<Key> places() {
         List<Key> places = new ArrayList<>();

@@ -1,9 +1,13 @@
 package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorate.Bytes;
+import io.quorate.Commit;
 import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.config.ConfigPublisher.Publication;
@@ -17,13 +21,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollouts in virtual time, with each way in which an instance or the publisher can fail. */
 @ParameterizedClass
@@ -352,6 +359,117 @@ final class RolloutTest extends RecipeContract {
 
         assertThat(values()).containsOnly(OLD);
         assertThat(await(operator.statusAsync()).canary()).isEmpty();
+    }
+
+    /** The sessions survive an outage of the whole backend, but the instance has not tried the revision meanwhile. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 115})
+    void instanceThatLeavesItDuringAnOutageWithdrawsIt(int secondsBefore) {
+        CompletableFuture<Publication> rollout = begin();
+        pass(secondsBefore);
+
+        model.stopService();
+        model.time().advance(model.sessionTimeout().plusMillis(200));
+        assertThat(values()).containsOnly(OLD);
+        model.startService();
+        pass(20);
+
+        assertThat(rollout).isCompletedExceptionally();
+        assertThatThrownBy(() -> await(rollout)).hasMessageEndingWith("shop-0 no longer runs it");
+        assertReturned(1);
+        assertThat(await(publisher.rollOutAsync(max(7), plan.bake(Duration.ZERO)))
+                        .revision())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void instanceThatRefusesItAfterTheCheckWithdrawsIt() {
+        AtomicInteger validations = new AtomicInteger();
+        ConfigWatcher.builder(NAME, Limits.class)
+                .require(limits -> limits.max() == OLD || validations.incrementAndGet() == 1, "only once")
+                .start(open("a"));
+        pass(1);
+
+        assertWithdrawn(begin(), "a refuses it: only once", 0);
+    }
+
+    @Test
+    void problemsWithEarlierRevisionsDoNotStopIt() {
+        ConfigWatcher.builder(NAME, Limits.class)
+                .require(limits -> limits.max() != OLD, "too old")
+                .start(open("x"));
+        shops.get(3)
+                .watcher
+                .onChange(change -> assertThat(change.after().value().max()).isEqualTo(NEW));
+        pass(1);
+
+        await(publisher.rollOutAsync(max(NEW), plan.bake(Duration.ZERO)));
+
+        assertThat(values()).containsOnly(NEW);
+    }
+
+    @Test
+    void forcedUpdatesAndCanariesAreRefused() {
+        assertThatIllegalArgumentException().isThrownBy(() -> publisher.rollOutAsync(max(NEW).force(), plan));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> publisher.rollOutAsync(max(NEW).asCanaryForPercent(1), plan));
+    }
+
+    @Test
+    void rolloutThatNoInstanceChecksIsRefused() {
+        shops.forEach(shop -> shop.hangs = true);
+
+        assertThatThrownBy(() -> await(begin())).hasMessageContaining("no instance has checked it in time");
+    }
+
+    @Test
+    void nextRolloutDoesNotReviveAWithdrawnCanary() {
+        begin().cancel(false);
+        pass(1);
+
+        await(publisher.rollOutAsync(max(7), plan.bake(Duration.ZERO)));
+
+        assertThat(shops.get(0).seen).containsExactly(OLD, NEW, OLD, 7);
+    }
+
+    @Test
+    void finishedRolloutReturnsAtOnceAndLeavesNoWatch() {
+        int watches = recipeWatches();
+
+        CompletableFuture<Publication> rollout = publisher.rollOutAsync(max(NEW), plan.bake(Duration.ZERO));
+        pass(3);
+
+        assertThat(rollout).isCompleted();
+        assertThat(recipeWatches()).isEqualTo(watches);
+    }
+
+    @Test
+    void damagedHeadWithdrawsIt() {
+        CompletableFuture<Publication> rollout = begin();
+        Quorate tool = clients().get(1);
+
+        await(tool.commitAsync(Commit.builder()
+                .update(ConfigKeys.of(tool, NAME).head(), Bytes.utf8("torn"))
+                .build()));
+        pass(1);
+
+        assertThat(rollout).isDone();
+        RolloutWithdrawnException withdrawn =
+                catchThrowableOfType(RolloutWithdrawnException.class, () -> await(rollout));
+        assertThat(withdrawn.revision()).isEqualTo(2);
+        assertThat(withdrawn.reason()).contains("is damaged").isIn(progress);
+        assertThat(values()).containsOnly(OLD);
+    }
+
+    @Test
+    void blockingCallOnTheEventLoopIsRefused() {
+        var refusal = CompletableFuture.supplyAsync(
+                () -> catchThrowable(() -> publisher.rollOut(max(NEW), plan)),
+                session(clients().get(0)).eventLoop());
+
+        assertThat(await(refusal)).isInstanceOf(IllegalStateException.class);
+        pass(1);
+        assertReturned(0);
     }
 
     private CompletableFuture<Publication> begin() {

@@ -169,8 +169,7 @@ public enum RecipeBug {
     // ---- configurations
 
     /** A commit replaces the head although another publisher has changed it. */
-    HEAD_IS_NOT_GUARDED(
-            Source.CONFIG_STORE, "commit.update(head, next.format())", "commit.update(head.key(), next.format())"),
+    HEAD_IS_NOT_GUARDED(Source.CONFIG_STORE, "commit.update(head, value)", "commit.update(head.key(), value)"),
     /** A cancelled call continues. */
     END_OF_A_CALL_IS_IGNORED(Source.PUBLISHER_CALL, "ended.complete(true);", ""),
     /** An update is published although its caller learns that it was refused. */
