@@ -1,9 +1,12 @@
 package io.quorate.breaker;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.SessionId;
+import io.quorate.breaker.CircuitBreaker.CallCounts;
 import io.quorate.internal.Durations;
 import io.quorate.internal.OwnerNames;
 import io.quorate.recipe.RecipeKeys;
@@ -13,9 +16,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -52,12 +57,7 @@ final class BreakerEntries {
     private record StoredWindow(PublishedWindow window, Entry entry, String name) {
 
         StoredWindow(PublishedWindow window, Entry entry) {
-            this(window, entry, OwnerNames.withoutProcess(window.instance()));
-        }
-
-        /** Returns whether a window with the same owner name was created after the last write of this one. */
-        boolean seemsReplaced(Map<String, Long> newestByName) {
-            return newestByName.getOrDefault(name, 0L) > entry.modRevision();
+            this(window, entry, OwnerNames.withoutHostAndProcess(window.instance()));
         }
     }
 
@@ -247,17 +247,28 @@ final class BreakerEntries {
      * Returns the calls that each active instance has published in an epoch.
      *
      * <p>The window of a killed process stays until its session ends, and must not vote beside the window of the
-     * restarted process. Live instances may share a name, too. So a vote is ignored only while its window
-     * {@linkplain #seemsReplaced seems replaced}, which a live instance ends with its next write.
+     * restarted process. Live instances may share a name, too. So each new window suspends one older vote of its name,
+     * until the next write of that vote shows that its instance lives.
      *
      * @param isVote whether calls are a vote for opening the breaker
      */
     List<RecentCalls> callsOfActiveInstances(long epoch, Predicate<RecentCalls> isVote) {
-        Map<String, Long> newest = newestByName();
+        Map<String, NavigableSet<Long>> successors = new HashMap<>();
+        List<StoredWindow> oldestFirst = new ArrayList<>(windows.values());
+        oldestFirst.sort(Comparator.comparingLong(stored -> stored.entry().modRevision()));
+        for (StoredWindow stored : oldestFirst) {
+            successors
+                    .computeIfAbsent(stored.name(), first -> new TreeSet<>())
+                    .add(stored.entry().createRevision());
+        }
         List<RecentCalls> all = new ArrayList<>();
-        for (StoredWindow stored : windows.values()) {
+        for (StoredWindow stored : oldestFirst) {
             RecentCalls calls = stored.window().callsIn(epoch);
-            if (stored.window().pause() != CallPace.INACTIVE && !(stored.seemsReplaced(newest) && isVote.test(calls))) {
+            NavigableSet<Long> newer = requireNonNull(successors.get(stored.name()))
+                    .tailSet(stored.entry().modRevision(), false);
+            if (isVote.test(calls) && !newer.isEmpty()) {
+                newer.pollFirst();
+            } else if (stored.window().pause() != CallPace.INACTIVE) {
                 all.add(calls);
             }
         }
@@ -283,19 +294,14 @@ final class BreakerEntries {
         return shortest;
     }
 
-    /** Returns whether a window with the same owner name was created after the last write of the given one. */
+    /** Returns whether a window has bad calls, and one with the same owner name was created after its last write. */
     boolean seemsReplaced(Key key) {
-        StoredWindow stored = windows.get(key);
-        return stored != null && stored.seemsReplaced(newestByName());
-    }
-
-    /** Returns for each owner name the revision that created its newest window. */
-    private Map<String, Long> newestByName() {
-        Map<String, Long> newest = new HashMap<>();
-        for (StoredWindow stored : windows.values()) {
-            newest.merge(stored.name(), stored.entry().createRevision(), Math::max);
-        }
-        return newest;
+        StoredWindow own = requireNonNull(windows.get(key));
+        CallCounts counts = own.window().calls().counts();
+        return (counts.failures() > 0 || counts.slow() > 0)
+                && windows.values().stream()
+                        .anyMatch(other -> other.name().equals(own.name())
+                                && other.entry().createRevision() > own.entry().modRevision());
     }
 
     /** Returns whether the breaker has neither a state nor calls. */

@@ -251,6 +251,11 @@ final class BreakerWatch {
         return byRoot.getOrDefault(none.root(), none);
     }
 
+    /** Returns whether some client of the namespace may have reached its {@link EntryQuota#HEALTHY_LIMIT}. */
+    boolean hasManyNames() {
+        return byRoot.size() > EntryQuota.HEALTHY_LIMIT;
+    }
+
     /** Returns whether the watch follows the backend now. */
     boolean isCurrent() {
         return isCurrent;

@@ -64,8 +64,12 @@ final class StateSync {
 
     /** Makes the commit that the entries and the time require, if there is one. */
     void step(BreakerEntries entries, SharedState shared, long now) {
-        boolean isPublished = entries.window(windowKey) != null;
-        publishedSinceNanos = isPublished ? Math.min(publishedSinceNanos, now) : NOT_SET;
+        PublishedWindow own = entries.window(windowKey);
+        boolean isPublished = own != null;
+        // A client with many names publishes its healthy calls only after it has seen a vote.
+        boolean othersPublish =
+                own != null && (!watch.hasManyNames() || OpeningDecision.mayVote(own.calls(), circuit.options()));
+        publishedSinceNanos = othersPublish ? Math.min(publishedSinceNanos, now) : NOT_SET;
         if (isCommitting) {
             return;
         }
@@ -171,7 +175,7 @@ final class StateSync {
                         && known.isOpenAlone() == window.isOpenAlone()
                         && known.calls().equals(window.calls()));
         // A write also shows that this instance lives beside a newer one with its name.
-        return !isCurrent || entries.seemsReplaced(windowKey)
+        return !isCurrent || (state.isClosed() && entries.seemsReplaced(windowKey))
                 ? Optional.of(Commit.builder().update(windowKey, window.encode()))
                 : Optional.empty();
     }

@@ -12,25 +12,16 @@ import java.util.regex.Pattern;
 public final class OwnerNames {
 
     private static final Pattern PROCESS = Pattern.compile("pid-\\d+");
-    private static final Pattern PROCESS_ON_HOST = Pattern.compile("(?<instance>(?<application>.*@)[^@]*:)\\d+");
+    private static final Pattern PROCESS_ON_HOST = Pattern.compile("(?<application>.*@)[^@]*:\\d+");
 
     private OwnerNames() {}
 
-    /** Returns the part that is the same after a restart on the same host. */
-    public static String withoutProcess(String ownerName) {
-        return part(ownerName, "instance");
-    }
-
     /** Returns the part that is the same after a restart on any host, such as in a new container. */
     public static String withoutHostAndProcess(String ownerName) {
-        return part(ownerName, "application");
-    }
-
-    private static String part(String ownerName, String group) {
         if (PROCESS.matcher(ownerName).matches()) {
             return "pid-";
         }
         Matcher name = PROCESS_ON_HOST.matcher(ownerName);
-        return name.matches() ? name.group(group) : ownerName;
+        return name.matches() ? name.group("application") : ownerName;
     }
 }

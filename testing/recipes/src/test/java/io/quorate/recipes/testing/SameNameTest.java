@@ -52,7 +52,9 @@ import org.junit.jupiter.params.provider.EnumSource;
     "pid-71, pid-72, false",
     "pid-71, pid-72, true",
     "shop@host:71, shop@host:72, false",
-    "shop@host:71, shop@host:72, true"
+    "shop@host:71, shop@host:72, true",
+    "shop@pod-a:1, shop@pod-b:1, false",
+    "shop@pod-a:1, shop@pod-b:1, true"
 })
 final class SameNameTest extends ModelClients {
 
