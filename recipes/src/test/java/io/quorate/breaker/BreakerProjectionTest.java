@@ -1,5 +1,6 @@
 package io.quorate.breaker;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Bytes;
@@ -21,6 +22,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shows operators what the entries of circuit breakers say. */
@@ -88,6 +90,36 @@ final class BreakerProjectionTest {
         Bytes value = Bytes.utf8(ANA.encode().utf8() + lastLine);
 
         assertThat(apply(true, put("/breakers/mail/windows/0x1", value))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLOSED, 4, true", "CLOSED, 7, false", "OPEN, 4, false"})
+    void instanceIsOpenAloneOnlyInItsClosedEpoch(State state, long epoch, boolean isListed) {
+        SortedMap<String, BreakerSnapshot> seen = apply(
+                true,
+                put(STATE, new SharedState(new CircuitState(state, epoch, 0), 0, null, 0).encode()),
+                put("/breakers/shop~/payments/windows/0x1", ANA.encode()),
+                put(
+                        "/breakers/shop~/payments/windows/0x2",
+                        new PublishedWindow(4, ANA.calls(), 1, "cy", true).encode()));
+
+        assertThat(seen.values()).flatMap(BreakerSnapshot::openAlone).isEqualTo(isListed ? List.of("cy") : List.of());
+    }
+
+    @Test
+    void expiredOverrideIsNotShown() {
+        ManualOverride override = ManualOverride.forcedOpen("maintenance", Duration.ofMinutes(1));
+        BreakerSnapshot seen = requireNonNull(apply(
+                        true,
+                        put(
+                                STATE,
+                                SharedState.INITIAL
+                                        .overriddenBy(override, 5_000)
+                                        .encode()))
+                .get("shop/payments"));
+
+        assertThat(seen.overrideAt(Instant.ofEpochSecond(64))).contains(override);
+        assertThat(seen.overrideAt(Instant.ofEpochSecond(65))).isEmpty();
     }
 
     private SortedMap<String, BreakerSnapshot> apply(boolean initial, Change... changes) {

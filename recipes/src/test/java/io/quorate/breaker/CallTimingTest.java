@@ -3,6 +3,10 @@ package io.quorate.breaker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.quorate.breaker.CircuitBreaker.CallCounts;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,5 +66,41 @@ final class CallTimingTest {
         window.addSpeed(true, 64);
 
         assertThat(window.read(options).counts()).isEqualTo(new CircuitBreaker.CallCounts(64, 0, 1));
+    }
+
+    @Test
+    void samplerPicksItsShareOfTheCalls() {
+        CallSampler sampler = new CallSampler();
+
+        assertThat(IntStream.range(0, 16_000).filter(call -> sampler.picks(16)).count())
+                .isBetween(700L, 1_300L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25, 20", "50, 20", "100, 10"})
+    void higherRateOfSlowCallsToleratesALongerSeries(int slowRate, int streak) {
+        CircuitBreakerOptions options =
+                CircuitBreakerOptions.builder().slowCallRateThreshold(slowRate).build();
+        CallWindow window = new CallWindow(options);
+        for (int i = 1; i <= 20; i++) {
+            window.addOutcome(false);
+            window.addOutcome(false);
+            window.addSpeed(true, 2);
+            window.read(options);
+            assertThat(window.lacksCalls()).isEqualTo(i < 10);
+        }
+
+        assertThat(window.read(options)).isEqualTo(new RecentCalls(new CallCounts(40, 0, 40), streak));
+        assertThat(window.totals()).isEqualTo(new CallTotals(40, 0, 40, 0));
+    }
+
+    @Test
+    void windowCountsTheFailuresOfAllThreads() {
+        CallWindow window = new CallWindow(CircuitBreakerOptions.builder().build());
+        window.addOutcome(true);
+
+        assertThat(CompletableFuture.runAsync(() -> window.addOutcome(true))).succeedsWithin(Duration.ofMinutes(1));
+
+        assertThat(window.totals().failed()).isEqualTo(2);
     }
 }

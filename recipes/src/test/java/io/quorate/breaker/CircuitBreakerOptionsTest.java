@@ -137,6 +137,31 @@ final class CircuitBreakerOptionsTest {
         assertThat(Duration.ofNanos(options.waitNanos(1_000))).hasDays(365);
     }
 
+    @Test
+    void optionsDifferInEachValueUpToItsLimit() {
+        Map.ofEntries(
+                        Map.entry("enabled", "false"),
+                        Map.entry("failureRateThreshold", "1"),
+                        Map.entry("consecutiveFailureThreshold", "0"),
+                        Map.entry("minimumNumberOfCalls", "1"),
+                        Map.entry("slidingWindowType", "TIME_BASED"),
+                        Map.entry("slidingWindowSize", "1000000"),
+                        Map.entry("slowCallDurationThreshold", "PT8760H"),
+                        Map.entry("slowCallRateThreshold", "100"),
+                        Map.entry("waitDurationInOpenState", "PT0.001S"),
+                        Map.entry("permittedNumberOfCallsInHalfOpenState", "1"),
+                        Map.entry("probeTimeout", "PT0.001S"),
+                        Map.entry("minimumVotingInstances", "1"))
+                .forEach((name, value) -> {
+                    CircuitBreakerOptions options = options(Map.of(name, value));
+
+                    assertThat(options)
+                            .isNotEqualTo(DEFAULTS)
+                            .hasSameHashCodeAs(options.toBuilder().build());
+                    assertThat(options.toString().replace("[", "")).contains(name + "=" + value);
+                });
+    }
+
     private static CircuitBreakerOptions options(Map<String, String> properties) {
         return CircuitBreakerOptions.builder().properties(properties).build();
     }

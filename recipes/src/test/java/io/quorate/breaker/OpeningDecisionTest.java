@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.breaker.CircuitBreaker.CallCounts;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +35,8 @@ final class OpeningDecisionTest {
         "100/7/0/7 100/7/0/7 100/6/0/6 100/0/0, for all",
         "100/7/0/7 100/6/0/6 100/6/0/6 100/0/0, not",
         "100/7/0/7 100/7/0/7 100/7/0/7 100/0/0 100/0/0, not",
+        "100/15/0/15 100/5/0/5, for all",
+        "100/15/0/15 100/5/0/5 100/0/0, for all",
         "0/0/0 20/20/0 1/0/0, not",
         "20/20/0 1/0/0, alone",
         "20/20/0 1/1/0 1/0/0, for all",
@@ -50,5 +54,30 @@ final class OpeningDecisionTest {
         String first = OpeningDecision.opensAlone(counts.get(0), OPTIONS) ? "alone" : "not";
         assertThat(OpeningDecision.opensForAll(counts, OPTIONS) ? "for all" : first)
                 .isEqualTo(opens);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "minimumVotingInstances, 3, true",
+        "minimumVotingInstances, 4, false",
+        "consecutiveFailureThreshold, 0, false"
+    })
+    void failuresInARowObeyTheOptions(String option, String value, boolean opens) {
+        List<RecentCalls> three = Collections.nCopies(3, new RecentCalls(new CallCounts(100, 7, 0), 7));
+
+        assertThat(OpeningDecision.opensForAll(
+                        three,
+                        OPTIONS.toBuilder().properties(Map.of(option, value)).build()))
+                .isEqualTo(opens);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"49, 0, 0, false", "50, 0, 0, true", "1, 0, 1, true", "0, 100, 0, false"})
+    void voteNeedsARateOrAFailureAsTheLatestCall(int failures, int slow, int streak, boolean mayVote) {
+        RecentCalls calls = new RecentCalls(new CallCounts(100, failures, slow), streak);
+
+        assertThat(OpeningDecision.mayVote(
+                        calls, CircuitBreakerOptions.builder().build()))
+                .isEqualTo(mayVote);
     }
 }

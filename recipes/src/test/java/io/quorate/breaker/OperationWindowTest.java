@@ -40,4 +40,14 @@ final class OperationWindowTest {
         assertThat(window.counts(START + 10 * SECOND).calls()).isEqualTo(1);
         assertThat(window.counts(START + 11 * SECOND).calls()).isZero();
     }
+
+    @Test
+    void cancelledOperationIsNoSuccess() {
+        OperationWindow.Bucket bucket = window.advance(START);
+        bucket.begin();
+
+        bucket.end(Sign.NOTHING, false);
+
+        assertThat(window.counts(START)).isEqualTo(CallCounts.NONE);
+    }
 }

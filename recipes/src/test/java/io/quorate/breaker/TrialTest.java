@@ -64,6 +64,21 @@ final class TrialTest {
         assertThat(probe.end(hasFailed, isSlow, 12 * SECOND)).isEqualTo(counts);
     }
 
+    @Test
+    void probesEndASecondAfterTheFirstSuccess() {
+        assertThat(trial.hasBegun()).isFalse();
+        Trial.Probe first = take();
+        assertThat(trial.hasBegun()).isTrue();
+        assertThat(trial.dueNanos()).isEqualTo(3 * SECOND);
+
+        first.end(false, false, 0);
+        take().end(false, false, SECOND / 2);
+
+        assertThat(trial.hasBegun()).isTrue();
+        assertThat(trial.dueNanos()).isEqualTo(SECOND);
+        assertThat(trial.take(SIZE, SECOND, OPTIONS)).isNull();
+    }
+
     private Trial.Probe take() {
         return requireNonNull(trial.take(SIZE, 0, OPTIONS));
     }

@@ -62,7 +62,7 @@ final class BreakerNamesTest extends RecipeContract {
         assertThat(keys()).filteredOn(key -> key.name().equals("windows")).hasSizeLessThan(50);
         pass(Duration.ofSeconds(4));
         assertThat(keys()).filteredOn(key -> key.name().equals("state")).hasSize(EntryQuota.LIMIT);
-        assertThat(CircuitBreaker.allOf(client)).allMatch(breaker -> breaker.state() == State.OPEN);
+        assertThat(CircuitBreaker.allOf(client)).hasSize(500).allMatch(breaker -> breaker.state() == State.OPEN);
     }
 
     @Test
@@ -72,9 +72,13 @@ final class BreakerNamesTest extends RecipeContract {
         client.circuitBreaker("heard").onChange(change -> states.add(change.to()));
         CircuitBreaker held = client.circuitBreaker("held");
         call(client.circuitBreaker("forgotten"), true);
+        client.circuitBreaker("forgotten").onChange(change -> {}).close();
+        client.circuitBreaker("forgotten").reconfigure(SENSITIVE);
+        CircuitBreaker.of(client, "reset", SENSITIVE).reconfigure(held.options());
         pass(Duration.ofMinutes(11));
         System.gc();
 
+        assertThat(CircuitBreaker.allOf(client)).map(CircuitBreaker::name).containsOnly("heard", "held");
         Quorate operator = open("operator");
         for (String name : List.of("heard", "held", "forgotten")) {
             await(operator.circuitBreaker(name)
@@ -87,6 +91,8 @@ final class BreakerNamesTest extends RecipeContract {
         assertThat(client.circuitBreaker("held")).isSameAs(held);
         assertThat(held.tryAcquirePermission()).isEmpty();
         assertThat(client.circuitBreaker("forgotten").tryAcquirePermission()).isEmpty();
+        assertThat(client.circuitBreaker("forgotten").options()).isEqualTo(SENSITIVE);
+        assertThat(client.circuitBreaker("reset").options()).isEqualTo(held.options());
     }
 
     @Test
