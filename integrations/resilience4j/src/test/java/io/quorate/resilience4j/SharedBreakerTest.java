@@ -16,6 +16,8 @@ import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
@@ -351,5 +353,55 @@ final class SharedBreakerTest extends TwoInstances {
                             throw new IllegalStateException("down");
                         },
                         caller));
+    }
+
+    @Test
+    void extremeSettingsOfResilience4jWork() {
+        Duration longest = Duration.ofMillis(Long.MAX_VALUE);
+        List<CircuitBreakerConfig.Builder> configs = List.of(
+                config().waitDurationInOpenState(longest),
+                config().waitIntervalFunctionInOpenState(attempt -> -1L),
+                config().maxWaitDurationInHalfOpenState(longest),
+                config().maxWaitDurationInHalfOpenState(Duration.ofMillis(1)),
+                config().slowCallDurationThreshold(Duration.ofNanos(Long.MAX_VALUE)),
+                config().slowCallDurationThreshold(Duration.ofNanos(1)),
+                config().permittedNumberOfCallsInHalfOpenState(Integer.MAX_VALUE),
+                config().slidingWindowType(SlidingWindowType.TIME_BASED).minimumNumberOfCalls(Integer.MAX_VALUE));
+        for (int i = 0; i < configs.size(); i++) {
+            CircuitBreaker breaker = registry.circuitBreaker(
+                    "x".repeat(1_000 * i), configs.get(i).build());
+            breaker.acquirePermission();
+            breaker.onSuccess(Long.MAX_VALUE, TimeUnit.DAYS);
+            breaker.onSuccess(Long.MIN_VALUE, TimeUnit.DAYS);
+            assertThat(breaker.getMetrics().getNumberOfSuccessfulCalls()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void breakerOpensForExtremeTimes() {
+        one.transitionToOpenStateUntil(Instant.MIN);
+        pass(5);
+        assertThat(one.tryAcquirePermission()).isTrue();
+        one.transitionToOpenStateUntil(Instant.MAX);
+        one.transitionToOpenStateFor(ChronoUnit.FOREVER.getDuration());
+        assertSettles(State.OPEN, one, other);
+    }
+
+    @Test
+    void exceptionWithAnUnreadableMessageCounts() {
+        @SuppressWarnings("serial")
+        RuntimeException failure = new RuntimeException() {
+            @Override
+            public String getMessage() {
+                throw new UnsupportedOperationException();
+            }
+        };
+        one.getEventPublisher().onEvent(event -> {
+            throw failure;
+        });
+        for (int call = 0; call < WINDOW; call++) {
+            one.onError(1, TimeUnit.MILLISECONDS, failure);
+        }
+        assertSettles(State.OPEN, one, other);
     }
 }

@@ -56,6 +56,7 @@ final class Reservation {
     private boolean replace(Versioned<Instant> known, Duration atLeast) throws InterruptedException {
         Instant now = start.plusNanos(ticker.nanos() - startNanos);
         boolean isNeeded = !atLeast.isZero() || known.value().isAfter(now);
-        return lease.isHeld() && (!isNeeded || end.compareAndSet(known, now.plus(atLeast)));
+        boolean fits = atLeast.toSeconds() < Instant.MAX.getEpochSecond() - now.getEpochSecond();
+        return lease.isHeld() && (!isNeeded || end.compareAndSet(known, fits ? now.plus(atLeast) : Instant.MAX));
     }
 }

@@ -14,6 +14,7 @@ import io.quorate.embedded.testing.QuorateTest;
 import io.quorate.lease.Lease;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -154,5 +155,15 @@ final class QuorateLockProviderTest {
 
     private static LockConfiguration configuration(Duration atMost, Duration atLeast) {
         return new LockConfiguration(Instant.now(), "report", atMost, atLeast);
+    }
+
+    @Test
+    void limitsMayLastForever(Quorate ana) {
+        Duration forever = ChronoUnit.FOREVER.getDuration();
+        SimpleLock lock = lock(ana, forever, forever).orElseThrow();
+
+        lock.extend(forever, forever).orElseThrow().unlock();
+
+        assertThat(lock(ana, HOUR, Duration.ZERO)).isEmpty();
     }
 }

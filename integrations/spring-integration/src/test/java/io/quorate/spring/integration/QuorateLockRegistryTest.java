@@ -240,4 +240,15 @@ final class QuorateLockRegistryTest {
                 .start();
         return result.join();
     }
+
+    @Test
+    void anyWaitTimeAcquiresAFreeLockOfAnyKey() throws InterruptedException {
+        for (String key : List.of("", "x".repeat(10_000))) {
+            Lock lock = registry.obtain(key);
+            for (long days : List.of(Long.MIN_VALUE, -1L, 0L, Long.MAX_VALUE)) {
+                assertThat(lock.tryLock(days, TimeUnit.DAYS)).isTrue();
+                lock.unlock();
+            }
+        }
+    }
 }
