@@ -3,8 +3,6 @@ package io.quorate.spring;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Quorate;
-import io.quorate.leader.Candidate;
-import io.quorate.recipe.RecipeKeys;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -196,7 +194,7 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
             MethodRules.explain(method, () -> MethodRules.checkProxy(bean, method));
             processed.add(beanName);
         }
-        Object result = advisors.isEmpty() ? bean : proxy(bean, advisors);
+        Object result = advisors.isEmpty() ? bean : proxy(bean, annotated, advisors);
         annotated.forEach(method -> MethodRules.explain(method, () -> addJob(beanName, result, method)));
         return result;
     }
@@ -289,11 +287,10 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
         }
     }
 
-    /** Resolves and checks the name of a leadership or a job. A leading slash makes no other name. */
+    /** Resolves and checks the name of a leadership or a job. */
     private String recipeName(String attribute) {
         MethodRules.refuse(attribute.contains("#{#"), "only the name of a lock can depend on arguments");
-        return RecipeKeys.nameOf(Candidate.ROOT, RecipeKeys.of(Candidate.ROOT, attributes.text(attribute)))
-                .orElseThrow();
+        return Attributes.checked("the name", () -> AttributeParsers.recipeName(attributes.text(attribute)));
     }
 
     private void requireClient() {
@@ -309,9 +306,9 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
                 started, "its bean was created after the start; let the @Bean method return the bean's class");
     }
 
-    private Object proxy(Object bean, List<Advisor> advisors) {
+    private Object proxy(Object bean, Set<Method> annotated, List<Advisor> advisors) {
         if (bean instanceof Advised advised && !advised.isFrozen()) {
-            int position = calls.positionIn(advised);
+            int position = calls.positionIn(advised, annotated);
             for (Advisor advisor : advisors) {
                 if (advised.indexOf(advisor) < 0) {
                     advised.addAdvisor(position++, advisor);

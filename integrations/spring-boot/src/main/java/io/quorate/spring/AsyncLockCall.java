@@ -4,6 +4,7 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
+import io.quorate.internal.UserCode;
 import io.quorate.lease.AsyncRun;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
@@ -105,11 +106,11 @@ final class AsyncLockCall {
             return;
         }
         try {
-            callerContext.execute(
-                    () -> endingWithCall(call.invoke(busy, call.outer()).toCompletableFuture())
-                            .whenComplete(this::complete));
+            callerContext.execute(() -> UserCode.task(
+                            () -> endingWithCall(call.invoke(busy, call.outer()).toCompletableFuture()))
+                    .whenComplete(this::complete));
         } catch (Throwable e) {
-            complete(null, e);
+            complete(null, UserCode.readable(e));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.Key;
+import io.quorate.internal.UserCode;
 import io.quorate.lease.AsyncRun;
 import io.quorate.lease.Lease;
 import io.quorate.recipe.Failures;
@@ -43,7 +44,7 @@ final class AsyncWork extends CompletableFuture<@Nullable Object> {
     /** Takes the method's result. Called once. */
     void follow(CompletionStage<?> returned) {
         stage = returned;
-        returned.whenComplete((delivered, thrown) -> {
+        UserCode.task(() -> returned).whenComplete((delivered, thrown) -> {
             value = delivered;
             failure = thrown;
             endPart();

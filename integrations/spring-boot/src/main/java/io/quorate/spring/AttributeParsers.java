@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
+import io.quorate.leader.Candidate;
+import io.quorate.recipe.RecipeKeys;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -25,23 +27,44 @@ final class AttributeParsers {
         if (annotation == Scheduled.class) {
             return Optional.of(text -> parseScheduled(attribute, text));
         }
-        if (annotation == ClusterScheduled.class || annotation == Locked.class) {
-            return Optional.of(text -> parseOwn(attribute, text));
+        if (annotation == ClusterScheduled.class) {
+            return Optional.of(text -> parseJob(attribute, text));
         }
-        return Optional.empty();
+        if (annotation == Locked.class) {
+            return Optional.of(text -> parseLock(attribute, text));
+        }
+        return annotation == LeaderOnly.class ? Optional.of(AttributeParsers::recipeName) : Optional.empty();
     }
 
-    private static void parseOwn(String attribute, String text) {
+    /** Checks the name of a leadership or a job. A leading slash makes no other name. */
+    static String recipeName(String text) {
+        return RecipeKeys.nameOf(Candidate.ROOT, RecipeKeys.of(Candidate.ROOT, text))
+                .orElseThrow();
+    }
+
+    private static void parseLock(String attribute, String text) {
+        switch (attribute) {
+            case "value" -> require(StringUtils.hasText(text));
+            case "waitTime" -> require(!convert(text, Duration.class).isNegative());
+            default -> {}
+        }
+    }
+
+    /** Uses a builder, so that the limits are those of the startup. */
+    private static void parseJob(String attribute, String text) {
+        ScheduledJob.Builder job = ScheduledJob.builder("trial", Schedule.every(Duration.ofHours(1)));
         boolean isUnset = text.isEmpty() || text.equals(Scheduled.CRON_DISABLED);
         switch (attribute) {
+            case "name" -> recipeName(text);
             case "cron" -> Schedule.cron(isUnset ? "0 0 * * *" : text, ZoneOffset.UTC);
             case "every" -> Schedule.every(convert(isUnset ? "1h" : text, Duration.class));
             case "zone" -> convert(text, ZoneId.class);
             case "missedRuns" -> convert(text, ScheduledJob.MissedRuns.class);
             case "repeatLostRuns" -> convert(text, Boolean.class);
-            case "retries" -> require(convert(text, Integer.class) >= 0);
-            case "tolerance", "retryDelay", "closeTimeout", "waitTime" ->
-                require(!convert(text, Duration.class).isNegative());
+            case "retries" -> job.retries(convert(text, Integer.class), Duration.ofSeconds(1));
+            case "retryDelay" -> job.retries(1, convert(text, Duration.class));
+            case "tolerance" -> job.tolerance(convert(text, Duration.class));
+            case "closeTimeout" -> job.closeTimeout(convert(text, Duration.class));
             default -> {}
         }
     }

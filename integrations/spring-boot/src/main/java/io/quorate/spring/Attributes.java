@@ -1,7 +1,10 @@
 package io.quorate.spring;
 
+import io.quorate.InvalidKeyException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.boot.convert.ApplicationConversionService;
@@ -33,6 +36,15 @@ record Attributes(ConfigurableListableBeanFactory beans) {
                     .orElseThrow(() -> new IllegalArgumentException(problem));
         } catch (ConversionException e) {
             throw new IllegalArgumentException(problem, e);
+        }
+    }
+
+    /** Runs a step that uses an attribute, and names the attribute if the step fails. */
+    static <T> T checked(String attribute, Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (IllegalArgumentException | InvalidKeyException | BeansException e) {
+            throw new IllegalArgumentException(attribute + " is not valid: " + e.getMessage(), e);
         }
     }
 }

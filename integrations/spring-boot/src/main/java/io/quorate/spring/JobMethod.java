@@ -56,10 +56,10 @@ final class JobMethod {
             listing = new JobListing(schedule).cron(new Call(), cron);
         } else if (!every.isEmpty()) {
             Duration interval = attributes.value("every", every, Duration.class);
-            schedule = Schedule.every(interval);
+            schedule = Attributes.checked("every", () -> Schedule.every(interval));
             listing = new JobListing(schedule).fixedRate(new Call(), interval);
         } else {
-            schedule = attributes.beans().getBean(own, Schedule.class);
+            schedule = Attributes.checked("schedule", () -> attributes.beans().getBean(own, Schedule.class));
             listing = new JobListing(schedule).custom(new Call());
         }
         builder = ScheduledJob.builder(name, schedule)
@@ -73,7 +73,7 @@ final class JobMethod {
                 .closeTimeout(attributes.value("closeTimeout", job.closeTimeout(), Duration.class));
         String clock = attributes.text(job.clock());
         if (!clock.isEmpty()) {
-            builder.clock(attributes.beans().getBean(clock, InstantSource.class));
+            builder.clock(Attributes.checked("clock", () -> attributes.beans().getBean(clock, InstantSource.class)));
         }
     }
 

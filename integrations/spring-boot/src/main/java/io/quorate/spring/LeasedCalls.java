@@ -97,14 +97,21 @@ final class LeasedCalls {
     /**
      * Returns the place for a guard among the advisors of a proxy: after security checks, but before the transaction.
      */
-    int positionIn(Advised proxy) {
+    int positionIn(Advised proxy, Set<Method> methods) {
         Advisor[] advisors = proxy.getAdvisors();
         for (int i = 0; i < advisors.length; i++) {
             if (transactions != null && Transactions.isBegunBy(advisors[i])) {
                 return i;
             }
         }
-        // Without a target, the last advisor answers the call itself.
-        return proxy.getTargetSource() instanceof EmptyTargetSource ? 0 : advisors.length;
+        // If no target has the method, as in a repository, an advisor answers the call and skips those after it.
+        Class<?> target = proxy.getTargetClass();
+        boolean reachesTarget = target != null
+                && !(proxy.getTargetSource() instanceof EmptyTargetSource)
+                && methods.stream()
+                        .map(Method::getDeclaringClass)
+                        .filter(Class::isInterface)
+                        .allMatch(type -> type.isAssignableFrom(target));
+        return reachesTarget ? advisors.length : 0;
     }
 }

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -149,6 +150,12 @@ final class LockName {
     private static boolean hasNoText(@Nullable Object value) {
         if (value instanceof Collection<?> parts) {
             return parts.stream().anyMatch(LockName::hasNoText);
+        }
+        if (value instanceof Map<?, ?> map) {
+            return hasNoText(map.keySet()) || hasNoText(map.values());
+        }
+        if (value instanceof Optional<?> optional) {
+            return hasNoText(optional.orElse(null));
         }
         return value != null
                 && (hasDefaultText(value)

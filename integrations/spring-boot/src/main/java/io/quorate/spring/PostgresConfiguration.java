@@ -103,7 +103,7 @@ class PostgresConfiguration {
         }
     }
 
-    private static PostgresOptions optionsOf(QuorateProperties.Postgres postgres) {
+    static PostgresOptions optionsOf(QuorateProperties.Postgres postgres) {
         PostgresOptions.Builder options = PostgresOptions.builder()
                 .createSchema(postgres.createSchema())
                 .losslessFailover(postgres.losslessFailover());

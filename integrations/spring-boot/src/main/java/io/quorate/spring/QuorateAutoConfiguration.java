@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateListener;
@@ -119,13 +120,13 @@ public final class QuorateAutoConfiguration {
                     null);
         }
         String name = properties.ownerName();
-        Quorate.Builder builder = Quorate.builder()
-                .ownerName(name == null ? OwnerName.of(environment) : name)
-                .sessionTimeout(properties.sessionTimeout())
-                .operationTimeout(properties.operationTimeout());
+        Quorate.Builder builder = Quorate.builder();
+        apply("quorate.owner-name", () -> builder.ownerName(name == null ? OwnerName.of(environment) : name));
+        apply("quorate.session-timeout", () -> builder.sessionTimeout(properties.sessionTimeout()));
+        apply("quorate.operation-timeout", () -> builder.operationTimeout(properties.operationTimeout()));
         String namespace = properties.namespace();
         if (namespace != null) {
-            builder.namespace(Key.of(namespace));
+            apply("quorate.namespace", () -> builder.namespace(Key.of(namespace)));
         }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         listeners.orderedStream().forEach(builder::listener);
@@ -137,6 +138,15 @@ public final class QuorateAutoConfiguration {
         Quorate opened = builder.open(backend);
         quiet.end();
         return opened;
+    }
+
+    private static void apply(String property, Runnable setter) {
+        try {
+            setter.run();
+        } catch (IllegalArgumentException | InvalidKeyException e) {
+            throw new StartException(
+                    property + " is not valid: " + e.getMessage() + ".", "Correct the property, or remove it.", e);
+        }
     }
 
     private static String sourceOf(Backend backend, BeanFactory beans, Environment environment) {

@@ -160,7 +160,7 @@ final class RecipeLifecycle implements SmartLifecycle {
     private void awaitElections(Map<LeaderOnlyWork, Candidate> undecided) {
         long polls = quorate.context().openSession() == null
                 ? 0
-                : quorate.context().operationTimeout().dividedBy(ELECTION_POLL);
+                : TimeUnit.NANOSECONDS.convert(quorate.context().operationTimeout()) / ELECTION_POLL.toNanos();
         for (long poll = 0; poll < polls && !undecided.isEmpty(); poll++) {
             LockSupport.parkNanos(ELECTION_POLL.toNanos());
             undecided

@@ -25,12 +25,14 @@ import jakarta.persistence.Lob;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
+import jakarta.persistence.OrderColumn;
 import jakarta.persistence.PostLoad;
 import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,11 +40,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Select;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
+import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -173,6 +178,36 @@ final class EarlierReadsTest {
         }
     }
 
+    @Entity(name = "route")
+    static class Route {
+        @Id
+        int id = 1;
+
+        @ElementCollection(fetch = FetchType.EAGER)
+        @OrderColumn(name = "place")
+        List<Address> stops = new ArrayList<>();
+
+        @Embedded
+        Cargo cargo = new Cargo();
+
+        @JdbcTypeCode(SqlTypes.JSON)
+        Label label = new Label();
+
+        @ManyToOne(fetch = FetchType.LAZY, cascade = CascadeType.DETACH)
+        @Nullable
+        Price price;
+    }
+
+    @Embeddable
+    static class Cargo {
+        int weight;
+        byte[] seal = {1};
+    }
+
+    static class Label {
+        public String text = "new";
+    }
+
     record Command(Object target) {}
 
     interface Totals {
@@ -222,7 +257,8 @@ final class EarlierReadsTest {
 
     @BeforeEach
     void beginRequest() {
-        SERVER.query("delete from item; delete from cart_tags; delete from cart_options;"
+        SERVER.query("delete from route_stops; delete from route;"
+                + " delete from item; delete from cart_tags; delete from cart_options;"
                 + " delete from cart; delete from price");
         factory.getCache().evictAll();
         transaction.executeWithoutResult(status -> {
@@ -619,5 +655,95 @@ final class EarlierReadsTest {
             addTenElsewhere();
             work.locked(() -> assertThat(totals.total()).isEqualTo(10));
         });
+    }
+
+    /** Stores a route from Bonn to Rome, and loads it into the request's session. */
+    private Route route() {
+        Route route = new Route();
+        route.stops.addAll(List.of(new Address(), new Address()));
+        route.stops.get(1).city = "Rome";
+        route.price = entities.find(Price.class, 1);
+        transaction.executeWithoutResult(status -> entities.persist(route));
+        entities.clear();
+        return entities.find(Route.class, 1);
+    }
+
+    @Test
+    void orderJsonAndReferenceAreCurrent() {
+        Route route = route();
+        work.accept(List.of(route.label, route.stops, route.cargo));
+
+        SERVER.query("update route_stops set city = case place when 0 then 'Rome' else 'Bonn' end");
+        work.locked(() -> assertThat(route.stops.get(0).city).isEqualTo("Rome"));
+        SERVER.query("update route set label = jsonb_build_object('text', 'old')");
+        work.locked(() -> assertThat(route.label.text).isEqualTo("old"));
+        SERVER.query("insert into price (id, cents) values (2, 0); update route set price_id = 2");
+        work.locked(() -> assertThat(route.price).isSameAs(entities.getReference(Price.class, 2)));
+    }
+
+    @Test
+    void outdatedPartOfAPartIsRefusedAsAnArgument() {
+        byte[] seal = route().cargo.seal;
+        SERVER.query("update route set weight = 1");
+        assertRefused(() -> work.accept(Map.of(seal, 1)), "outdated part");
+
+        Address stop = entities.find(Route.class, 1).stops.get(0);
+        SERVER.query("update route_stops set city = 'Oslo'");
+        assertRefused(() -> work.accept(stop), "outdated part");
+    }
+
+    @Test
+    void reloadDiscardsNoChangeOfAPart() {
+        route();
+        List<Consumer<Route>> changes =
+                List.of(route -> route.cargo.seal[0]++, route -> Collections.reverse(route.stops));
+        for (Consumer<Route> change : changes) {
+            change.accept(entities.find(Route.class, 1));
+            SERVER.query("update route set weight = weight + 1");
+            assertRefused(() -> work.locked(() -> {}), "was changed both");
+        }
+    }
+
+    @Test
+    void deletedRowDropsNoChangeInSilence() {
+        Hibernate.initialize(route().price);
+        SERVER.query("delete from route_stops; delete from route");
+        assertRefused(() -> work.locked(() -> {}), "is cascaded from");
+
+        entities.find(Price.class, 1).cents++;
+        SERVER.query("delete from price");
+        assertRefused(() -> work.locked(() -> {}), "was changed both");
+    }
+
+    @Test
+    void reloadKeepsReadOnlyAndLockModes() {
+        transaction.executeWithoutResult(status -> {
+            Price price = entities.find(Price.class, 1);
+            Cart cart = entities.find(Cart.class, 1);
+            Session session = entities.unwrap(Session.class);
+            session.setReadOnly(price, true);
+            entities.lock(cart, LockModeType.PESSIMISTIC_WRITE);
+            Hibernate.initialize(cart.tags);
+            SERVER.query("update price set cents = 10; update cart_tags set tags = 'old'");
+
+            work.locked(() -> assertThat(price.cents).isEqualTo(10));
+
+            assertThat(session.isReadOnly(price)).isTrue();
+            assertThat(entities.getLockMode(cart)).isEqualTo(LockModeType.PESSIMISTIC_WRITE);
+            assertThat(Hibernate.isInitialized(cart.tags)).isTrue();
+            assertThat(Hibernate.isInitialized(cart.options)).isFalse();
+        });
+    }
+
+    @Test
+    void changeOfOneMicrosecondIsNoRounding() {
+        Cart cart = cart();
+        Instant before = cart.created;
+        SERVER.query("update cart set created = created - interval '1 microsecond'");
+        work.locked(() -> assertThat(cart.created).isEqualTo(before.minusNanos(1_000)));
+
+        transaction.executeWithoutResult(status -> cart.created = Instant.ofEpochSecond(2, 1));
+        SERVER.query("update cart set created = created - interval '1 second'");
+        work.locked(() -> assertThat(cart.created).isEqualTo(Instant.ofEpochSecond(1)));
     }
 }

@@ -196,6 +196,12 @@ final class RefusedAnnotationsTest {
         void run() {}
     }
 
+    @Refused("only cron has a zone")
+    static class IntervalWithZone {
+        @ClusterScheduled(name = "a", every = "1h", zone = "Asia/Tokyo")
+        void run() {}
+    }
+
     @Refused("no arguments")
     static class JobArgument {
         @ClusterScheduled(name = "a", every = "1h")

@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -122,5 +123,60 @@ final class SelfCallsTest {
                 .withUserConfiguration(SafeCalls.class)
                 .run(context -> assertThat(context).hasNotFailed());
         assertThat(log).doesNotContain(SafeCalls.class.getName());
+    }
+
+    static class OtherObjects {
+        OtherObjects self = this;
+
+        @Locked("a")
+        void run() {}
+
+        void run(int overload) {}
+
+        OtherObjects proxy() {
+            return self;
+        }
+
+        void byField() {
+            self.run();
+        }
+
+        void byGetter() {
+            proxy().run();
+        }
+
+        void byArray(OtherObjects[] others) {
+            others[0].run();
+        }
+
+        Consumer<OtherObjects> unbound() {
+            return OtherObjects::run;
+        }
+
+        void otherMethods(Runnable task) {
+            run(1);
+            task.run();
+            byField();
+        }
+    }
+
+    static class Overriding extends OtherObjects {
+        @Override
+        @Locked("#{1}")
+        void run() {
+            super.run();
+        }
+
+        /** An expression may name another lock in each call. */
+        @Locked("#{1}")
+        void direct() {
+            run();
+        }
+    }
+
+    @Test
+    void warningNamesOnlyCallsOfTheMethodOnThis(CapturedOutput log) throws NoSuchMethodException {
+        SelfCalls.warnOf(Overriding.class, Overriding.class.getDeclaredMethod("run"));
+        assertThat(log).contains("on 'this' in [direct]");
     }
 }

@@ -1,0 +1,27 @@
+package io.quorate.spring.breaker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.embedded.testing.VirtualEnsemble;
+import java.io.IOException;
+import java.time.Duration;
+import org.springframework.mock.env.MockEnvironment;
+
+/** Lets tests of other packages try the properties of breakers without an application. */
+public final class BreakerCalls {
+
+    private BreakerCalls() {}
+
+    /** Binds a property, and lets a call through a breaker fail. */
+    public static void callWith(String property, String value) {
+        BreakerProperties properties = BreakerProperties.of(new MockEnvironment().withProperty(property, value));
+        try (VirtualEnsemble ensemble = VirtualEnsemble.start(1)) {
+            new CircuitBreakers(ensemble.client("shop").quorate(), properties)
+                    .get("bank")
+                    .acquirePermission()
+                    .onError(new IOException());
+            ensemble.clock().advance(Duration.ofSeconds(2));
+            assertThat(ensemble.uncaught()).isEmpty();
+        }
+    }
+}
