@@ -81,7 +81,13 @@ public final class PostgresServer implements AutoCloseable {
         server.restart();
         server.administer("postgres", "create role " + USER + " login");
         server.administer("postgres", "create database " + DATABASE + " owner " + USER);
+        String template0 = server.queryAsAdministrator("select oid from pg_database where datname = 'template0'");
         server.stop();
+        // No server writes to this database, so the copies share its files.
+        String link = server.data().resolve("base").resolve(template0).toString();
+        String shared = server.directory.resolve("template0").toString();
+        Programs.run(Programs.unprivileged("mv", link, shared));
+        Programs.run(Programs.unprivileged("ln", "-s", shared, link));
         return server.directory;
     }
 
