@@ -82,6 +82,7 @@ final class BusyHostTest extends ServerTest {
             server.administer("checkpoint");
             inBackground(notifier, "create table orders (); notify orders");
             awaitWaitEvent("SyncRep");
+            eventually(() -> server.query("select quorate.blockers()").contains("holds a lock on notifications"));
 
             released.close();
 

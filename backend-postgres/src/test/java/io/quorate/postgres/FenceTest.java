@@ -355,4 +355,21 @@ final class FenceTest extends ServerTest {
 
         assertIsRefused(connection);
     }
+
+    @Test
+    @Gate
+    void standbyServesNeitherAFenceNorAnExchange() throws Exception {
+        PostgresServer standby = own(server.startStandby());
+        Quorate client = client("after the restart");
+        LockLease lease = client.lock("a").acquire();
+        Connection connection = own(standby.dataSource().getConnection());
+        connection.setAutoCommit(false);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> PostgresFence.of(client).protect(connection, lease))
+                .withMessageContaining("use the primary");
+        assertThatThrownBy(() -> standby.query("select quorate.exchange_writes(1, 0, 0, 1, false, 1, null, '{}', '{}',"
+                        + " '{}', '{}', '{}', '{}')"))
+                .matches(failure -> SqlFailures.stateOf(failure).equals(SqlFailures.STANDBY));
+    }
 }

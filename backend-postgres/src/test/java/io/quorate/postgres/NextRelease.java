@@ -36,7 +36,7 @@ final class NextRelease extends ClassLoader {
             script = replace(script, "(v_tables_version constant int :=) \\d+", "$1 " + VERSION);
             script = replace(
                     script,
-                    "lock quorate.head;",
+                    "-- Changes to the tables of version 1.*\n",
                     "$0 alter table quorate.sessions add added int; alter table quorate.entries add added int;");
         }
         return script;

@@ -83,4 +83,29 @@ final class PostgresUriTest {
                 .withMessageNotContaining("hunter2")
                 .withNoCause();
     }
+
+    @Test
+    void driverGetsCertificatesAndTimeouts() {
+        PGSimpleDataSource source = dataSource(
+                "postgresql://a:1,b:65535/shop?user=u&sslrootcert=r&sslcert=c&sslkey=k&connectionTimeout=7s", Map.of());
+
+        assertThat(source.getUser()).isEqualTo("u");
+        assertThat(source.getUrl().split("[?&]", -1))
+                .contains(
+                        "sslrootcert=r",
+                        "sslcert=c",
+                        "sslkey=k",
+                        "connectTimeout=7",
+                        "socketTimeout=7",
+                        "cancelSignalTimeout=7",
+                        "tcpKeepAlive=true",
+                        "ApplicationName=Quorate",
+                        "hostRecheckSeconds=1");
+    }
+
+    @Test
+    void singleHostMayBeAStandbySoThatTheErrorNamesIt() {
+        assertThat(dataSource("postgresql://one/shop", Map.of()).getTargetServerType())
+                .isEqualTo("any");
+    }
 }

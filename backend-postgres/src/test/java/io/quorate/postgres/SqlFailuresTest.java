@@ -1,0 +1,57 @@
+package io.quorate.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.PSQLWarning;
+import org.postgresql.util.ServerErrorMessage;
+
+final class SqlFailuresTest {
+
+    private static ServerErrorMessage fromServer(String state, String routine) {
+        return new ServerErrorMessage("SERROR\0C" + state + "\0Mrefused\0Dsecret row\0R" + routine + "\0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "28P01, check the user, true",
+        "08004, did not serve, false",
+        "57P01, did not serve, false",
+        "42501, ON SCHEMA s TO, true",
+        "25006, connect to the primary, true",
+        "53100, is full, true",
+        "55P03, overloaded, true",
+        "QR021, did not confirm, true"
+    })
+    void wrappedErrorIsExplainedWithoutItsData(String state, String advice, boolean leavesOpen) {
+        SQLException failure =
+                SqlFailures.asSql(new IllegalStateException(null, new PSQLException(fromServer(state, "any"))));
+
+        assertThat(SqlFailures.explain(failure, "s"))
+                .hasMessageContaining(advice)
+                .hasMessageNotContaining("secret")
+                .hasNoCause();
+        assertThat(SqlFailures.describe(failure)).isEqualTo("IllegalStateException: refused (SQLSTATE " + state + ")");
+        assertThat(SqlFailures.leavesConnectionOpen(failure)).isEqualTo(leavesOpen);
+    }
+
+    @Test
+    void failureOfTheDriverMayHaveBrokenTheConnection() {
+        assertThat(SqlFailures.leavesConnectionOpen(new PSQLException("no memory", null)))
+                .isFalse();
+    }
+
+    @Test
+    void warningOfAnUnknownSourceMayMeanALostCommit() {
+        assertThat(SqlFailures.mayBeUnreplicated(new SQLWarning())).isTrue();
+        assertThat(SqlFailures.mayBeUnreplicated(new PSQLWarning(fromServer("01000", "SyncRepWaitForLSN"))))
+                .isTrue();
+        assertThat(SqlFailures.mayBeUnreplicated(new PSQLWarning(fromServer("01000", "exec_stmt_raise"))))
+                .isFalse();
+    }
+}
