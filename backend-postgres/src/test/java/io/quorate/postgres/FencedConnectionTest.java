@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.quorate.Guard;
+import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
 import io.quorate.SessionId;
+import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
+import io.quorate.spi.Generation;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -103,5 +109,27 @@ final class FencedConnectionTest extends PoolTest {
 
         assertThat(pool.count("execute unlisten")).isEqualTo(1);
         assertThatThrownBy(backend.endSession(new SessionId(1))::get).hasCauseInstanceOf(SessionClosedException.class);
+    }
+
+    @Test
+    void revisionOfAGuardIsTranslatedAfterARestore() throws Exception {
+        Generation generation = new Generation(Generation.State.ACTIVE, 5000, 5000, "", "");
+        run(entries("/restored", "/restored/~generation") + "update quorate.entries set value = '"
+                + new String(generation.format().toByteArray(), StandardCharsets.UTF_8)
+                + "' where parent = '/restored'");
+        try (Quorate restored = Quorate.builder().namespace(Key.of("restored")).open(backend)) {
+            LockLease held = restored.lock("a").acquire();
+            Guard guard = Guard.unchanged(held.guard().key(), held.token());
+            Lease guarded = (Lease) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {Lease.class},
+                    (proxy, method, arguments) ->
+                            method.getName().equals("guard") ? guard : method.invoke(held, arguments));
+
+            PostgresFence.of(restored).protect(connection, guarded);
+            connection.commit();
+
+            assertThat(held.token()).isGreaterThan(5000);
+        }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Key;
+import io.quorate.SessionExpiredException;
 import io.quorate.SessionId;
 import io.quorate.spi.kit.Exchange;
 import java.sql.SQLException;
@@ -166,5 +167,18 @@ final class NotificationsTest extends PoolTest {
 
         open(() -> {}).endSession();
         assertThat(notifications.isNeeded()).isFalse();
+    }
+
+    @Test
+    void listenerKeepsItsConnectionForTheNextSession() {
+        start(false);
+        SessionConnection session = open(() -> {});
+        run("update quorate.sessions set ended = true");
+        assertThatThrownBy(() -> session.exchange(new Exchange(1, 0, Set.of(), Set.of(), List.of(), List.of(), false)))
+                .isInstanceOf(SessionExpiredException.class);
+
+        notifications.close();
+
+        assertThat(pool.lent).hasSize(2);
     }
 }
