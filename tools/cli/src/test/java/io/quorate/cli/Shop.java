@@ -94,7 +94,9 @@ final class Shop {
                 .build(client)
                 .start();
         client.joinGroup("staff", Bytes.EMPTY);
-        ServiceRegistration.builder("cart", new Endpoint("localhost", 1)).start(client);
+        ServiceRegistration.builder("cart", new Endpoint("localhost", 1))
+                .drainTime(Duration.ZERO)
+                .start(client);
         note.accept(client.semaphore("tills").acquire(LIMIT));
         note.accept(client.readWriteLock("stock").readLock().acquire(LIMIT));
         DistributedBarrier.of(client, "shift", 1).enter(LIMIT).leave(LIMIT);
