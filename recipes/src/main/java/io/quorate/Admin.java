@@ -457,6 +457,7 @@ public final class Admin implements RecipeHost {
      * @throws DamagedBackupException if the file is not intact; nothing was written
      * @throws TransferRefusedException if the namespace is not empty, a place {@linkplain io.quorate.backup.Doubt looks
      *     wrong}, or a loss is not confirmed
+     * @throws OutcomeUnknownException if the backend fails, and the restore cannot be undone
      * @throws QuorateException if the backend does not serve
      */
     public RestoreResult restore(Path file, BackupOptions options) throws IOException, InterruptedException {
@@ -477,6 +478,7 @@ public final class Admin implements RecipeHost {
      * @throws IOException if the directory for temporary files has no room for two backups
      * @throws TransferRefusedException if the target is not empty, a place {@linkplain io.quorate.backup.Doubt looks
      *     wrong}, or a loss is not confirmed
+     * @throws OutcomeUnknownException if a backend fails, and the move cannot be undone
      * @throws QuorateException if a backend does not serve
      */
     public RestoreResult move(String uri, BackupOptions options) throws IOException, InterruptedException {

@@ -4,6 +4,7 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Op;
+import io.quorate.QuorateException;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Progress;
 import io.quorate.backup.TransferRefusedException;
@@ -122,18 +123,22 @@ final class Claim {
                     "the former state of " + target.name() + " is unknown; restore a backup (--replace)");
         }
         Claim claim = new Claim(target, marker, marker.generation());
-        claim.revision = target.change(claim.takeover());
-        if (marker.has(Marker.WRITTEN)) {
-            try {
+        try {
+            claim.revision = target.change(claim.takeover());
+            if (marker.has(Marker.WRITTEN)) {
                 claim.clear(BackupOptions.defaults());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
             }
+            String source = marker.generation().source();
+            claim.end(
+                    marker.formerValue(),
+                    target.action(source.startsWith(Move.ID_PREFIX) ? "move cancel" : "restore cancel", source));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (QuorateException e) {
+            throw Rollback.afterWrites(e, "the target " + target.name() + " may be open or closed");
+        } finally {
+            claim.chain.abandon();
         }
-        String source = marker.generation().source();
-        claim.end(
-                marker.formerValue(),
-                target.action(source.startsWith(Move.ID_PREFIX) ? "move cancel" : "restore cancel", source));
     }
 
     private void end(Bytes value, AuditedAction action) throws InterruptedException {

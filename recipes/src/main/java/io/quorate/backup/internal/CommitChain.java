@@ -130,6 +130,11 @@ final class CommitChain {
         }
     }
 
+    /** Prevents the commits that the backend has not sent yet. Closing the session would still send them. */
+    void abandon() {
+        inFlight.forEach(batch -> batch.result.cancel(false));
+    }
+
     private void send() throws InterruptedException {
         if (open.ops.isEmpty()) {
             return;

@@ -4,6 +4,7 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Op;
+import io.quorate.QuorateException;
 import io.quorate.SessionId;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.BackupSummary;
@@ -84,9 +85,6 @@ final class Move {
             boolean isNew = marker.is(Generation.State.ACTIVE);
             if (isNew) {
                 checkSource(trial, clients);
-            }
-
-            if (isNew) {
                 checkNamespace(backend, clients);
             }
             try (OpenNamespace target = source.openOn(backend)) {
@@ -285,27 +283,32 @@ final class Move {
         }
 
         /** Opens the source unless it is marked as moved, and the target unless its entries have changed. */
-        private UnfinishedTransfer undo() throws InterruptedException {
+        private Rollback.Undone undo() throws InterruptedException {
+            // First, because the source may not answer.
+            restore.abandonWrites();
             Marker marker = source.marker();
             if (marker.is(Generation.State.MOVED)) {
-                return new UnfinishedTransfer(
+                UnfinishedTransfer report = new UnfinishedTransfer(
                         "the source " + source.name() + " is closed for good; the target " + target.name()
                                 + " has all entries, but may still be closed",
                         false,
                         Optional.empty());
+                return new Rollback.Undone(report, false);
             }
             boolean isOwn = marker.generation().source().equals(id);
             if (isOwn) {
                 reopen(source, marker);
             }
             boolean serves = isOwn || marker.is(Generation.State.ACTIVE);
-            UnfinishedTransfer rest = restore.undo();
-            return new UnfinishedTransfer(
+            Rollback.Undone ofTarget = restore.undo();
+            UnfinishedTransfer rest = ofTarget.report();
+            UnfinishedTransfer report = new UnfinishedTransfer(
                     "the source " + source.name()
                             + (serves ? " serves, so clients must keep its URI; " : " is closed to clients; ")
                             + rest.state(),
                     rest.canBeCancelled() || !serves,
                     rest.replaced());
+            return new Rollback.Undone(report, serves && ofTarget.isComplete());
         }
     }
 
@@ -319,9 +322,13 @@ final class Move {
         Commit.Builder commit = marker.changeTo(
                 former.in(Generation.State.ACTIVE, former.source(), "").format());
         marker.children().filter(Marker.BEFORE::equals).forEach(commit::delete);
-        source.change(
-                commit.build(),
-                source.action("move cancel", "to " + marker.generation().location()));
+        try {
+            source.change(
+                    commit.build(),
+                    source.action("move cancel", "to " + marker.generation().location()));
+        } catch (QuorateException e) {
+            throw Rollback.afterWrites(e, "the source " + source.name() + " may be open or closed");
+        }
     }
 
     /** Lets clients use the source of an interrupted move again. Returns false if there is no such move. */

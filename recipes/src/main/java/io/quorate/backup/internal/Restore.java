@@ -226,19 +226,28 @@ final class Restore {
     private static void restrict(OpenNamespace target, Map<Key, List<Export.Grant>> accessLists)
             throws InterruptedException {
         Deque<CompletableFuture<Void>> inFlight = new ArrayDeque<>();
-        for (Map.Entry<Key, List<Export.Grant>> entry : accessLists.entrySet()) {
-            if (inFlight.size() == MAX_ACCESS_LISTS_IN_FLIGHT) {
+        try {
+            for (Map.Entry<Key, List<Export.Grant>> entry : accessLists.entrySet()) {
+                if (inFlight.size() == MAX_ACCESS_LISTS_IN_FLIGHT) {
+                    target.await("setting an access list", inFlight::remove);
+                }
+                inFlight.add(target.support.restrict(entry.getKey(), entry.getValue()));
+            }
+            while (!inFlight.isEmpty()) {
                 target.await("setting an access list", inFlight::remove);
             }
-            inFlight.add(target.support.restrict(entry.getKey(), entry.getValue()));
-        }
-        while (!inFlight.isEmpty()) {
-            target.await("setting an access list", inFlight::remove);
+        } finally {
+            inFlight.forEach(request -> request.cancel(false));
         }
     }
 
+    void abandonWrites() {
+        attempted.ifPresent(claim -> claim.chain.abandon());
+    }
+
     /** Cancels this restore unless it has changed an entry, and describes the target. */
-    UnfinishedTransfer undo() throws InterruptedException {
+    Rollback.Undone undo() throws InterruptedException {
+        abandonWrites();
         Marker marker = target.marker();
         if (marker.isUntouched()
                 && attempted.isPresent()
@@ -246,6 +255,14 @@ final class Restore {
             Claim.cancel(target, marker);
             marker = target.marker();
         }
+        Bytes present = marker.value();
+        boolean isAsBefore = attempted
+                .map(claim -> claim.found.formerValue().equals(present))
+                .orElse(true);
+        return new Rollback.Undone(report(marker, isAsBefore), isAsBefore);
+    }
+
+    private UnfinishedTransfer report(Marker marker, boolean isAsBefore) {
         boolean isClosed = marker.is(Generation.State.RESTORING);
         if (isClosed && attempted.isPresent() && attempted.get().isTakenOverIn(marker)) {
             return new UnfinishedTransfer(
@@ -253,15 +270,12 @@ final class Restore {
                     false,
                     Optional.empty());
         }
-        Bytes present = marker.value();
         String state;
         if (isClosed) {
             state = marker.has(Marker.WRITTEN)
                     ? "is closed to clients, and its entries are incomplete"
                     : "is closed to clients, and has its former entries";
-        } else if (attempted
-                .filter(claim -> !claim.found.formerValue().equals(present))
-                .isPresent()) {
+        } else if (!isAsBefore) {
             state = "is open, and has the new entries";
         } else {
             state = (marker.is(Generation.State.ACTIVE) ? "is open and " : "is ")

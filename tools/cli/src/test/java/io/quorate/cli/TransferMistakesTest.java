@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.backup.BackupOptions;
 import io.quorate.cli.TestBackends.Kind;
 import io.quorate.cli.TransferScene.Result;
 import io.quorate.cli.TransferScene.Transfer;
@@ -392,5 +393,17 @@ final class TransferMistakesTest {
                 .contains("=/run/db");
         assertThat(TransferDialog.line(List.of("my file", "--to=postgresql://app:s@cret@db/shop?password=secret&a=b")))
                 .isEqualTo("quorate 'my file' '--to=postgresql://app:PASSWORD@db/shop?password=PASSWORD&a=b'");
+    }
+
+    @Test
+    void locationOfAMoveHasNoCredentials() throws Exception {
+        List<String> notices = new ArrayList<>();
+        BackupOptions options = BackupOptions.builder().notices(notices::add).build();
+        try (Quorate client = Quorate.open("embedded:")) {
+            assertThatThrownBy(() -> client.admin()
+                            .move("postgresql://app:secret@db/shop?sslmode=require&schema=other", options))
+                    .hasMessageContaining("empty-source");
+        }
+        assertThat(notices).containsExactly("target: postgresql://db/shop?schema=other, namespace /");
     }
 }
