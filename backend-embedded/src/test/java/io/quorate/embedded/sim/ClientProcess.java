@@ -41,6 +41,7 @@ public final class ClientProcess {
     private double preemption;
     private boolean paused;
     private boolean dead;
+    private boolean hangsForGood;
     private boolean runPlanned;
     private boolean eventLoopsPlanned;
     private long nextTimer = Long.MAX_VALUE;
@@ -246,6 +247,7 @@ public final class ClientProcess {
 
     private void interfere(@Nullable Interference interference) {
         if (!dead
+                && !hangsForGood
                 && resident.session() != null
                 && resident.session().unwrap(Session.class).orElseThrow() instanceof ClientSession present) {
             present.interfere(interference);
@@ -261,6 +263,12 @@ public final class ClientProcess {
     void hang() {
         trace("hangs");
         interfere(message -> Interference.Delivery.IS_LOST);
+    }
+
+    /** Loses all further messages of the present session. */
+    public void hangForGood() {
+        hang();
+        hangsForGood = true;
     }
 
     /** Restores the connection between the session and the members. */

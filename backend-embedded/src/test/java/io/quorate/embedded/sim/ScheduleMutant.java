@@ -3,6 +3,7 @@ package io.quorate.embedded.sim;
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.member.RuntimeFlaw;
+import io.quorate.embedded.sim.recipes.BackupRun;
 import io.quorate.embedded.sim.recipes.RecipeBug;
 import io.quorate.embedded.sim.recipes.RecipeRun;
 import io.quorate.mutation.testing.MutatedClasses;
@@ -34,7 +35,8 @@ record ScheduleMutant(String name, Kind kind, List<Mutation> mutations, String f
         ENGINE,
         /** Two runs of the engine, which must be equal. */
         ENGINE_TWICE,
-        RECIPES
+        RECIPES,
+        BACKUPS
     }
 
     /** A schedule that fails with the mutant and passes without it. */
@@ -62,7 +64,8 @@ record ScheduleMutant(String name, Kind kind, List<Mutation> mutations, String f
             all.add(new ScheduleMutant("STATE_" + bug, Kind.ENGINE, bug.mutations, NO_FLAW, ""));
         }
         for (RecipeBug bug : RecipeBug.values()) {
-            all.add(new ScheduleMutant("RECIPE_" + bug, Kind.RECIPES, bug.mutations(), NO_FLAW, bug.workload()));
+            Kind kind = bug.isInBackups() ? Kind.BACKUPS : Kind.RECIPES;
+            all.add(new ScheduleMutant("RECIPE_" + bug, kind, bug.mutations(), NO_FLAW, bug.workload()));
         }
         return all;
     }
@@ -151,6 +154,7 @@ record ScheduleMutant(String name, Kind kind, List<Mutation> mutations, String f
             case ENGINE -> runEngine(flaw, seed).failure();
             case ENGINE_TWICE ->
                 runEngine(flaw, seed).equals(runEngine(flaw, seed)) ? null : "Determinism: two runs differ";
+            case BACKUPS -> new BackupRun(seed).run().failure();
             case RECIPES -> {
                 RecipeRun run = new RecipeRun(seed);
                 yield run.hasWorkload(only) ? run.run(RecipeRun.EVENTS).failure() : null;

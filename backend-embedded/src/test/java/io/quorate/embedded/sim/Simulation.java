@@ -2,6 +2,8 @@ package io.quorate.embedded.sim;
 
 import io.quorate.embedded.member.RuntimeFlaw;
 import io.quorate.embedded.sim.recipes.ApplicationFault;
+import io.quorate.embedded.sim.recipes.BackupEvent;
+import io.quorate.embedded.sim.recipes.BackupRun;
 import io.quorate.embedded.sim.recipes.RecipeRun;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -11,11 +13,12 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Runs random schedules for some CPU time, with one thread for each core, and prints figures: for the protocol core,
- * the full engine, the recipes, and in total.
+ * the full engine, the recipes, backups, and in total.
  *
  * <p>Arguments: seconds, the first seed, and the kind of schedule if only one is wanted. {@code replay} and a seed
- * print a schedule of the full engine line by line, {@code replay-core} one of the core, and {@code replay-recipes} one
- * of the recipes. The system property {@code quorate.workload} limits the recipes to one workload, such as {@code Job}.
+ * print a schedule of the full engine line by line, {@code replay-core} one of the core, {@code replay-backups} one of
+ * backups, and {@code replay-recipes} one of the recipes. The system property {@code quorate.workload} limits the
+ * recipes to one workload, such as {@code Job}.
  */
 final class Simulation {
 
@@ -30,25 +33,30 @@ final class Simulation {
     /** The same number for the protocol core, whose rarest event occurs in one schedule of 2,000. */
     private static final long EXHAUSTIVE_CORE = 20_000;
 
+    /** The same number for backups, whose rarest event occurs in about one schedule of 20. */
+    private static final long EXHAUSTIVE_BACKUPS = 300;
+
     private static final int FAILURES_SHOWN = 20;
 
     /** N13: one of this many seeds runs twice. */
     private static final int REPEATED = 10;
 
     /** The seconds for each kind of schedule. The full engine gets most of them, because most can go wrong there. */
-    private record Shares(long core, long engine, long recipes) {
+    private record Shares(long core, long engine, long recipes, long backups) {
 
         static Shares of(long seconds, String kind) {
             return switch (kind) {
-                case "core" -> new Shares(seconds, 0, 0);
-                case "engine" -> new Shares(0, seconds, 0);
-                case "recipes" -> new Shares(0, 0, seconds);
+                case "core" -> new Shares(seconds, 0, 0, 0);
+                case "engine" -> new Shares(0, seconds, 0, 0);
+                case "recipes" -> new Shares(0, 0, seconds, 0);
+                case "backups" -> new Shares(0, 0, 0, seconds);
                 case "all" ->
                     new Shares(
                             Math.max(1, seconds / 8),
-                            Math.max(1, seconds - seconds / 8 - seconds / 4),
-                            Math.max(1, seconds / 4));
-                default -> throw new IllegalArgumentException("core, engine, recipes or all, not " + kind);
+                            Math.max(1, seconds - 2 * (seconds / 8) - seconds / 4),
+                            Math.max(1, seconds / 4),
+                            Math.max(1, seconds / 8));
+                default -> throw new IllegalArgumentException("core, engine, recipes, backups or all, not " + kind);
             };
         }
     }
@@ -100,6 +108,7 @@ final class Simulation {
     private final Sum<Rare> core = new Sum<>("core", Rare.class);
     private final Sum<Sometimes> engine = new Sum<>("engine", Sometimes.class);
     private final Sum<ApplicationFault> recipes = new Sum<>("recipes", ApplicationFault.class);
+    private final Sum<BackupEvent> backups = new Sum<>("backups", BackupEvent.class);
     private final String workload = System.getProperty("quorate.workload", "");
 
     Simulation(long firstSeed) {
@@ -113,6 +122,7 @@ final class Simulation {
                     switch (args[0]) {
                         case "replay" -> replayEngine(seed);
                         case "replay-recipes" -> replayRecipes(seed);
+                        case "replay-backups" -> replayBackups(seed);
                         default -> replayCore(seed);
                     });
             return;
@@ -127,6 +137,8 @@ final class Simulation {
         simulation.runFor(shares.engine(), threads, simulation::runEngine);
         simulation.nextSeed.set(seed);
         simulation.runFor(shares.recipes(), threads, simulation::runRecipes);
+        simulation.nextSeed.set(seed);
+        simulation.runFor(shares.backups(), threads, simulation::runBackups);
         simulation.report(shares, threads);
         System.exit(simulation.failures().isEmpty() && simulation.neverMet().isEmpty() ? 0 : 1);
     }
@@ -141,6 +153,10 @@ final class Simulation {
 
     private static RandomRun.Outcome replayRecipes(long seed) {
         return outcome(new RecipeRun(seed).trace(System.out::println).run(EVENTS));
+    }
+
+    private static RandomRun.Outcome replayBackups(long seed) {
+        return outcome(new BackupRun(seed).trace(System.out::println).run());
     }
 
     static RandomRun.Outcome outcome(RecipeRun.Outcome of) {
@@ -211,10 +227,23 @@ final class Simulation {
         }
     }
 
+    private void runBackups(long seed) {
+        BackupRun run = new BackupRun(seed);
+        RandomRun.Outcome outcome = outcome(run.run());
+        Sightings<BackupEvent> seen = new Sightings<>(BackupEvent.class);
+        run.sightings().forEach(seen::add);
+        backups.add(outcome, seen);
+        if (seed % REPEATED == 0 && !outcome(new BackupRun(seed).run()).equals(outcome)) {
+            backups.fail(
+                    new RandomRun.Outcome(seed, outcome.events(), outcome.traceHash(), "Determinism: two runs differ"));
+        }
+    }
+
     List<RandomRun.Outcome> failures() {
         List<RandomRun.Outcome> all = new ArrayList<>(core.failures);
         all.addAll(engine.failures);
         all.addAll(recipes.failures);
+        all.addAll(backups.failures);
         return all;
     }
 
@@ -236,6 +265,9 @@ final class Simulation {
         for (ApplicationFault fault : ApplicationFault.values()) {
             System.out.printf("recipes %9d %s%n", recipes.sightings.of(fault), fault);
         }
+        for (BackupEvent event : BackupEvent.values()) {
+            System.out.printf("backups %9d %s%n", backups.sightings.of(event), event);
+        }
         List<String> never = neverMet();
         System.out.println("never met: " + (never.isEmpty() ? "none" : String.join(", ", never)));
         if (!core.failures.isEmpty()) {
@@ -244,6 +276,8 @@ final class Simulation {
             System.out.println(replayEngine(engine.failures.get(0).seed()));
         } else if (!recipes.failures.isEmpty()) {
             System.out.println(replayRecipes(recipes.failures.get(0).seed()));
+        } else if (!backups.failures.isEmpty()) {
+            System.out.println(replayBackups(backups.failures.get(0).seed()));
         }
         System.out.printf(
                 "engine: hash of seed 1 is %016x%n",
@@ -251,12 +285,13 @@ final class Simulation {
         core.print(shares.core(), threads);
         engine.print(shares.engine(), threads);
         recipes.print(shares.recipes(), threads);
+        backups.print(shares.backups(), threads);
         print(
                 "",
-                core.schedules.get() + engine.schedules.get() + recipes.schedules.get(),
-                core.events.get() + engine.events.get() + recipes.events.get(),
+                core.schedules.get() + engine.schedules.get() + recipes.schedules.get() + backups.schedules.get(),
+                core.events.get() + engine.events.get() + recipes.events.get() + backups.events.get(),
                 failures().size(),
-                shares.core() + shares.engine() + shares.recipes(),
+                shares.core() + shares.engine() + shares.recipes() + shares.backups(),
                 threads);
         System.out.printf(" eventsPerSchedule=%d repeated=%d%n", eventsPerSchedule(), repeated.get());
     }
@@ -280,6 +315,11 @@ final class Simulation {
         for (ApplicationFault fault : ApplicationFault.values()) {
             if (recipes.sightings.of(fault) == 0 && recipes.schedules.get() >= EXHAUSTIVE) {
                 never.add("recipes " + fault);
+            }
+        }
+        for (BackupEvent event : BackupEvent.values()) {
+            if (backups.sightings.of(event) == 0 && backups.schedules.get() >= EXHAUSTIVE_BACKUPS) {
+                never.add("backups " + event);
             }
         }
         return never;

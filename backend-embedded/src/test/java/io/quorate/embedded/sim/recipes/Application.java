@@ -85,7 +85,8 @@ final class Application {
     }
 
     private void start(String instanceName, int itsRelease) {
-        RecipeClient client = new RecipeClient(engine, ++started, instanceName, itsRelease, () -> unreachable);
+        RecipeClient client =
+                new RecipeClient(engine, ++started, instanceName, itsRelease, options -> options, () -> unreachable);
         client.trace(() -> "starts as " + instanceName + " with release " + itsRelease);
         client.setUserCode(failsEverywhere ? UserCode.FAILS : UserCode.WORKS);
         clients.add(client);

@@ -4,8 +4,8 @@ import io.quorate.mutation.testing.Mutation;
 import java.util.List;
 
 /**
- * Mistakes in leases, locks, leaders and sessions, and in the races between publishers of a configuration. Some
- * schedule must detect each. PIT mutates the other recipes, so add none of them here.
+ * Mistakes in leases, locks, leaders, sessions and backups, and in the races between publishers of a configuration.
+ * Some schedule must detect each. PIT mutates the other recipes, so add none of them here.
  */
 public enum RecipeBug {
 
@@ -190,7 +190,20 @@ public enum RecipeBug {
     /** A rollout continues although a health check has failed. */
     FAILED_HEALTH_CHECK_PASSES(Source.HEALTH, "if (problems.isEmpty()) {", "if (true) {"),
     /** A rollout that is cancelled before its first step leaves its entry. */
-    CANCELLED_ROLLOUT_STAYS(Source.ROLLOUT, ".copy();", ";");
+    CANCELLED_ROLLOUT_STAYS(Source.ROLLOUT, ".copy();", ";"),
+
+    // ---- backups
+
+    /** A restore forgets the offset of its target. */
+    RESTORE_FORGETS_THE_OFFSET(Source.RESTORE, "found.survey().largestOffset(target.outer())", "0"),
+    /** A backup keeps an entry that was deleted while it ran. */
+    BACKUP_KEEPS_A_DELETED_ENTRY(Source.BACKUP, "correction == null", "correction == null || correction.isEmpty()"),
+    /** A move does not continue above the tokens of its source. */
+    MOVE_FORGETS_THE_TOKENS(Source.MOVE, "claim.raiseTo(summary.revision());", ""),
+    /** A move does not wait for the holders of its source. */
+    MOVE_IGNORES_HOLDERS(Source.MOVE, "source.awaitRelease(taken.survey().tickets, options);", ""),
+    /** A restore does not wait for the holders of the lost backend. */
+    RESTORE_IGNORES_HOLDERS(Source.BACKUPS, "if (!options.clientsStopped()) {", "if (false) {");
 
     /** The sources, each as its module and its path below the package {@code io.quorate}. */
     private static final class Source {
@@ -217,6 +230,10 @@ public enum RecipeBug {
         static final String LOADER = "recipes/config/RevisionLoader.java";
         static final String HEALTH = "recipes/config/HealthProbe.java";
         static final String ROLLOUT = "recipes/config/RolloutRun.java";
+        static final String BACKUP = "recipes/backup/internal/Backup.java";
+        static final String BACKUPS = "recipes/backup/internal/Backups.java";
+        static final String RESTORE = "recipes/backup/internal/Restore.java";
+        static final String MOVE = "recipes/backup/internal/Move.java";
         static final String SESSION_CORE = "backend-embedded/embedded/session/SessionCore.java";
         static final String DELIVERIES = "backend-embedded/embedded/session/WatchDeliveries.java";
     }
@@ -231,6 +248,11 @@ public enum RecipeBug {
     /** Returns the change of the sources. */
     public List<Mutation> mutations() {
         return List.of(mutation);
+    }
+
+    /** Returns whether only a {@link BackupRun} runs the changed code. */
+    public boolean isInBackups() {
+        return mutation.file().contains("/backup/");
     }
 
     /** Returns the only workload that a search needs to run, or an empty string for all. */

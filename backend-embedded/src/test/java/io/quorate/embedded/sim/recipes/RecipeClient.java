@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,7 @@ final class RecipeClient implements ClientProcess.Resident {
             int number,
             String instanceName,
             int release,
+            UnaryOperator<Quorate.Builder> settings,
             BooleanSupplier isBackendUnreachable) {
         this.engine = engine;
         this.instanceName = instanceName;
@@ -70,7 +72,8 @@ final class RecipeClient implements ClientProcess.Resident {
                 .ownerName(instanceName)
                 .sessionTimeout(Duration.ofMillis(engine.random().between(150, 900)))
                 .callbackExecutor(eventLoop);
-        this.quorate = options.openLazily(AlteredBackend.intercepting(new Remembering(process.newBackend()), watches));
+        this.quorate = settings.apply(options)
+                .openLazily(AlteredBackend.intercepting(new Remembering(process.newBackend()), watches));
     }
 
     /** A backend that remembers the newest session for the faults. */

@@ -97,7 +97,7 @@ public final class RecipeRun {
         return new Outcome(seed, engine.events(), engine.traceHash(), failure);
     }
 
-    private static String describe(RuntimeException e) {
+    static String describe(Exception e) {
         if (e.getClass().getSimpleName().equals("PropertyViolated")) {
             return String.valueOf(e.getMessage());
         }
