@@ -66,6 +66,7 @@ final class TransferTokensTest extends TwoSites {
 
     @Test
     void revisionOfABackupCoversTheTokensOfReleasedLocks() throws Exception {
+        source.put("/shop/locks/orders", "");
         long token = source.token("/shop");
 
         assertThat(backUp().revision()).isGreaterThanOrEqualTo(token);

@@ -93,6 +93,7 @@ abstract class TwoSites {
     }
 
     /** A command undoes nothing after this error, as if its process had ended. */
+    @SuppressWarnings("DoNotCallSuggester") // Tests call it for its error.
     static void kill() {
         throw new InternalError("killed");
     }

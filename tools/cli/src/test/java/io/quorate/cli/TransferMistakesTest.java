@@ -400,8 +400,8 @@ final class TransferMistakesTest {
         List<String> notices = new ArrayList<>();
         BackupOptions options = BackupOptions.builder().notices(notices::add).build();
         try (Quorate client = Quorate.open("embedded:")) {
-            assertThatThrownBy(() -> client.admin()
-                            .move("postgresql://app:secret@db/shop?sslmode=require&schema=other", options))
+            assertThatThrownBy(
+                            () -> client.admin().move("postgresql://app@db/shop?sslmode=require&schema=other", options))
                     .hasMessageContaining("empty-source");
         }
         assertThat(notices).containsExactly("target: postgresql://db/shop?schema=other, namespace /");

@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -188,7 +189,7 @@ public final class BackupRun {
                 return;
             }
         }
-        if (target.equals(formerHome)) {
+        if (Objects.equals(target, formerHome)) {
             // An instance that has kept the old place may already write there.
             sightings.add(BackupEvent.MOVE_BACK_COMPLETED);
         } else {
