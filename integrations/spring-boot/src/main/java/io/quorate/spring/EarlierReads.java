@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionHolder;
+import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -128,7 +128,8 @@ final class EarlierReads {
     private static final class Aborted implements TransactionSynchronization {
         @Override
         public void beforeCommit(boolean readOnly) {
-            throw new UnexpectedRollbackException("a @Locked method has refused the snapshot of this transaction");
+            // After a TransactionException, Spring would not roll back, and JPA would keep the connection.
+            throw new ConcurrencyFailureException("a @Locked method has refused the snapshot of this transaction");
         }
     }
 }

@@ -639,7 +639,10 @@ final class EarlierReadsTest {
                     work.inOwnTransaction(() -> cart().total++);
                     assertRefused(() -> work.inTransaction(() -> cart().total++), "above READ COMMITTED");
                 }))
-                .isInstanceOf(UnexpectedRollbackException.class);
+                .isInstanceOf(ConcurrencyFailureException.class)
+                .hasMessageContaining("has refused the snapshot");
+        assertThat(((Session) entities.getDelegate()).getTransaction().isActive())
+                .isFalse();
         assertTotal(2);
     }
 
