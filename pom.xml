@@ -823,6 +823,82 @@
       </build>
     </profile>
     <profile>
+      <!-- Mutation testing with PIT; see CONTRIBUTING.md. The modules that take part have a profile of the same name. -->
+      <id>mutate</id>
+      <activation>
+        <property>
+          <name>mutate</name>
+        </property>
+      </activation>
+      <properties>
+        <mutate.tests>io.quorate.*Test</mutate.tests>
+        <mutate.threads>2</mutate.threads>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.pitest</groupId>
+              <artifactId>pitest-maven</artifactId>
+              <version>1.30.2</version>
+              <dependencies>
+                <dependency>
+                  <groupId>org.pitest</groupId>
+                  <artifactId>pitest-junit5-plugin</artifactId>
+                  <version>1.2.3</version>
+                </dependency>
+              </dependencies>
+              <executions>
+                <execution>
+                  <id>mutate</id>
+                  <phase>process-test-classes</phase>
+                  <goals>
+                    <goal>mutationCoverage</goal>
+                  </goals>
+                  <configuration>
+                    <!-- With -am, PIT also runs in modules that hold none of the chosen classes. -->
+                    <failWhenNoMutations>false</failWhenNoMutations>
+                    <targetClasses>io.quorate.${mutate}*</targetClasses>
+                    <excludedClasses>
+                      <class>io.quorate.testing.*</class>
+                      <class>io.quorate.*.testing.*</class>
+                      <class>io.quorate.support.*</class>
+                    </excludedClasses>
+                    <targetTests>${mutate.tests}</targetTests>
+                    <!-- Slow tests. -->
+                    <excludedTestClasses>
+                      <class>*.ArchitectureTest</class>
+                      <class>*MutantsTest</class>
+                      <class>*.ModelRefusalContractTest</class>
+                      <class>io.quorate.text.*</class>
+                    </excludedTestClasses>
+                    <excludedGroups>${test.excluded}</excludedGroups>
+                    <avoidCallsTo>
+                      <package>org.slf4j</package>
+                    </avoidCallsTo>
+                    <!-- Tests in virtual time take milliseconds, so a mutant that needs this much longer is in an endless loop. A new JVM needs seconds. -->
+                    <timeoutConstant>8000</timeoutConstant>
+                    <timeoutFactor>2</timeoutFactor>
+                    <threads>${mutate.threads}</threads>
+                    <verbosity>NO_SPINNER</verbosity>
+                    <parseSurefireConfig>false</parseSurefireConfig>
+                    <jvmArgs>
+                      <arg>-XX:TieredStopAtLevel=1</arg>
+                      <arg>-XX:+UseSerialGC</arg>
+                      <arg>-Xmx1g</arg>
+                      <arg>-Dorg.slf4j.simpleLogger.defaultLogLevel=off</arg>
+                      <arg>-Djunit.jupiter.extensions.autodetection.enabled=true</arg>
+                      <arg>-Djunit.jupiter.extensions.autodetection.include=*.PitDryDiscovery</arg>
+                    </jvmArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <id>newer-than-the-baseline</id>
       <activation>
         <jdk>[18,)</jdk>

@@ -46,20 +46,12 @@
 
   <profiles>
     <profile>
-      <!--
-        Mutation testing of a package or a class of the recipes with PIT. The report is target/pit-reports/index.html.
-        mvn -pl testing/recipes -am process-test-classes -Dmutate=group.MemberNote -Dmutate.tests='io.quorate.group.*'
-      -->
       <id>mutate</id>
       <activation>
         <property>
           <name>mutate</name>
         </property>
       </activation>
-      <properties>
-        <mutate.tests>io.quorate.*Test</mutate.tests>
-        <mutate.threads>2</mutate.threads>
-      </properties>
       <dependencyManagement>
         <dependencies>
           <dependency>
@@ -95,65 +87,13 @@
           <plugin>
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
-            <version>1.30.2</version>
-            <dependencies>
-              <dependency>
-                <groupId>org.pitest</groupId>
-                <artifactId>pitest-junit5-plugin</artifactId>
-                <version>1.2.3</version>
-              </dependency>
-            </dependencies>
-            <executions>
-              <execution>
-                <id>mutate</id>
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>mutationCoverage</goal>
-                </goals>
-                <configuration>
-                  <!-- The mutated classes and their unit tests are in the module of the recipes, the contracts are here. -->
-                  <crossModule>true</crossModule>
-                  <additionalClasspathElements>
-                    <element>${maven.multiModuleProjectDirectory}/recipes/target/test-classes</element>
-                  </additionalClasspathElements>
-                  <targetClasses>io.quorate.${mutate}*</targetClasses>
-                  <excludedClasses>
-                    <class>io.quorate.testing.*</class>
-                    <class>io.quorate.*.testing.*</class>
-                    <class>io.quorate.support.*</class>
-                  </excludedClasses>
-                  <targetTests>${mutate.tests}</targetTests>
-                  <!-- Slow tests. -->
-                  <excludedTestClasses>
-                    <class>*.ArchitectureTest</class>
-                    <class>*.ModelRefusalContractTest</class>
-                    <class>io.quorate.text.*</class>
-                  </excludedTestClasses>
-                  <excludedGroups>
-                    <group>gate</group>
-                    <group>full</group>
-                    <group>real-time</group>
-                  </excludedGroups>
-                  <avoidCallsTo>
-                    <package>org.slf4j</package>
-                  </avoidCallsTo>
-                  <!-- Tests in virtual time take milliseconds, so a mutant that needs this much longer is in an endless loop. A new JVM needs seconds. -->
-                  <timeoutConstant>8000</timeoutConstant>
-                  <timeoutFactor>2</timeoutFactor>
-                  <threads>${mutate.threads}</threads>
-                  <verbosity>NO_SPINNER</verbosity>
-                  <parseSurefireConfig>false</parseSurefireConfig>
-                  <jvmArgs>
-                    <arg>-XX:TieredStopAtLevel=1</arg>
-                    <arg>-XX:+UseSerialGC</arg>
-                    <arg>-Xmx1g</arg>
-                    <arg>-Dorg.slf4j.simpleLogger.defaultLogLevel=off</arg>
-                    <arg>-Djunit.jupiter.extensions.autodetection.enabled=true</arg>
-                    <arg>-Djunit.jupiter.extensions.autodetection.include=*.PitDryDiscovery</arg>
-                  </jvmArgs>
-                </configuration>
-              </execution>
-            </executions>
+            <configuration>
+              <!-- The mutated classes and their unit tests are in the module of the recipes, the contracts are here. -->
+              <crossModule>true</crossModule>
+              <additionalClasspathElements>
+                <element>${maven.multiModuleProjectDirectory}/recipes/target/test-classes</element>
+              </additionalClasspathElements>
+            </configuration>
           </plugin>
         </plugins>
       </build>
