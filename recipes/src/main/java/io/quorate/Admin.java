@@ -49,6 +49,7 @@ import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -263,7 +264,8 @@ public final class Admin implements RecipeHost {
      * repeat.
      *
      * <p>A name is in use while it has a holder, a waiter or an instance with a session. Counters, values and
-     * generators have none, so only a write during this call shows their use.
+     * generators have none, so only a write during this call shows their use. The call waits 500 ms for an instance of
+     * a job that is between two runs. If you have just used the name, wait for {@code closeAsync()} first.
      *
      * @return completes with false if the name had no data. Fails with {@link IllegalStateException} if the name is in
      *     use, or is an id generator that needs its {@linkplain IdGenerator#of floor}
@@ -285,10 +287,17 @@ public final class Admin implements RecipeHost {
             case LATCH -> throw hasOwnCall(kind, "DistributedCountDownLatch.reset");
             case CIRCUIT_BREAKER -> throw hasOwnCall(kind, "CircuitBreaker.clearOverride");
         };
+        Duration rejoinTime = switch (kind) {
+            // An instance leaves the queue for about 100 ms after each run.
+            case JOB -> Duration.ofMillis(500);
+            case SEMAPHORE -> Duration.ZERO;
+            default -> null;
+        };
         return requests.delete(
                 kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " '" + name + "'",
                 roots.stream().map(root -> RecipeKeys.moved(key, first, root)).toList(),
-                value -> kind == Kind.ID_GENERATOR && !value.utf8().matches("0?"));
+                value -> kind == Kind.ID_GENERATOR && !value.utf8().matches("0?"),
+                rejoinTime);
     }
 
     private static IllegalArgumentException hasOwnCall(Kind kind, String call) {

@@ -31,6 +31,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the requests of operators. Each future completes on the callback executor, at the latest after the
@@ -118,8 +119,9 @@ public final class AdminRequests {
     }
 
     /** Deletes the entries of an unused name, see {@link NameDeletion}. */
-    public CompletableFuture<Boolean> delete(String what, List<Key> roots, Predicate<Bytes> isFloor) {
-        return change("deleting " + what, new NameDeletion(context, what, roots, isFloor)::run);
+    public CompletableFuture<Boolean> delete(
+            String what, List<Key> roots, Predicate<Bytes> isFloor, @Nullable Duration rejoinTime) {
+        return change("deleting " + what, new NameDeletion(context, what, roots, isFloor, rejoinTime)::run);
     }
 
     /** Ends the session of any client. */

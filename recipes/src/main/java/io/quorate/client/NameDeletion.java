@@ -13,17 +13,20 @@ import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Session;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the entries of one name, unless a client uses it.
  *
  * <p>One commit deletes all data together with the empty queues. It therefore fails if a client has changed the data or
- * entered one of these queues since the read.
+ * entered one of these queues since the read. No guard requires that a key is absent, so the deletion first creates a
+ * missing queue.
  */
 final class NameDeletion {
 
@@ -38,6 +41,7 @@ final class NameDeletion {
     private final String what;
     private final List<Key> roots;
     private final Predicate<Bytes> isFloor;
+    private final @Nullable Duration rejoinTime;
 
     /**
      * Creates a deletion that has not begun.
@@ -45,12 +49,20 @@ final class NameDeletion {
      * @param what the kind and the name, for messages
      * @param roots the keys above all entries of the name
      * @param isFloor recognizes a value without which ids could repeat
+     * @param rejoinTime how long a running instance may be outside the queue at the first root; {@code null} if no data
+     *     depends on such a queue
      */
-    NameDeletion(RecipeContext context, String what, List<Key> roots, Predicate<Bytes> isFloor) {
+    NameDeletion(
+            RecipeContext context,
+            String what,
+            List<Key> roots,
+            Predicate<Bytes> isFloor,
+            @Nullable Duration rejoinTime) {
         this.context = context;
         this.what = what;
         this.roots = roots;
         this.isFloor = isFloor;
+        this.rejoinTime = rejoinTime;
     }
 
     /** Deletes the entries. The future completes with whether there was data. */
@@ -71,6 +83,11 @@ final class NameDeletion {
     }
 
     private CompletableFuture<Result> attempt(Session session) {
+        return attempt(session, rejoinTime != null);
+    }
+
+    private CompletableFuture<Result> attempt(Session session, boolean needsQueue) {
+
         CompletableFuture<Stream<Entry>> all = completedFuture(Stream.empty());
         for (Key root : roots) {
             all = all.thenCombine(
@@ -79,11 +96,11 @@ final class NameDeletion {
         Comparator<Entry> deepestFirst =
                 Comparator.comparingInt(entry -> -entry.key().segments().size());
         return all.thenCompose(
-                        entries -> decide(session, entries.sorted(deepestFirst).toList()))
+                        entries -> decide(session, entries.sorted(deepestFirst).toList(), needsQueue))
                 .exceptionallyCompose(failure -> afterConflict(session, Failures.cause(failure)));
     }
 
-    private CompletableFuture<Result> decide(Session session, List<Entry> entries) {
+    private CompletableFuture<Result> decide(Session session, List<Entry> entries, boolean needsQueue) {
         List<Bytes> data = entries.stream()
                 .flatMap(entry -> entry.optionalValue().stream())
                 .toList();
@@ -94,6 +111,13 @@ final class NameDeletion {
         } else if (entries.isEmpty()) {
             return removeParents(session, Result.NO_DATA);
         }
+        Key queue = roots.get(0);
+        if (needsQueue && entries.stream().map(Entry::key).noneMatch(queue::equals)) {
+            // A full backend refuses the queue, and must still allow the deletion.
+            return session.commit(Commit.builder().create(queue, null).build())
+                    .handle((done, failure) -> failure != null && Reason.KEY_EXISTS.isReasonOf(Failures.cause(failure)))
+                    .thenCompose(wasEntered -> wasEntered ? completedFuture(Result.IN_USE) : attempt(session, false));
+        }
         // The audit record takes one operation.
         int room = Math.max(1, session.capabilities().maxCommitSize() - 1);
         if (entries.size() > room) {
@@ -101,10 +125,19 @@ final class NameDeletion {
             return session.commit(deleting(entries.subList(0, Math.min(room, entries.size() - room))))
                     .thenCompose(done -> attempt(session));
         }
-        return context.auditLog()
-                .routineAction("delete", what)
-                .commit(session, deleting(entries))
+        return afterRejoinTime()
+                .thenCompose(waited ->
+                        context.auditLog().routineAction("delete", what).commit(session, deleting(entries)))
                 .thenCompose(done -> removeParents(session, data.isEmpty() ? Result.NO_DATA : Result.DELETED));
+    }
+
+    private CompletableFuture<Void> afterRejoinTime() {
+        if (rejoinTime == null || rejoinTime.isZero()) {
+            return completedFuture(null);
+        }
+        CompletableFuture<Void> timer = new CompletableFuture<>();
+        context.schedule(rejoinTime, () -> timer.complete(null));
+        return timer;
     }
 
     private static Commit deleting(List<Entry> entries) {

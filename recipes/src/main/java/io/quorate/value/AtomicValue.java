@@ -68,7 +68,7 @@ public interface AtomicValue<T> {
 
     /**
      * Replaces the value if it has not changed since it was read. Revisions are compared: a value that was changed and
-     * changed back, or deleted and created again, is another one.
+     * changed back, or deleted and created again, is another one. A deleted value equals one that was never written.
      *
      * @param expected a result of {@link #getVersioned}, or a state of a watcher of this value
      * @return false if the value has changed, and nothing was replaced

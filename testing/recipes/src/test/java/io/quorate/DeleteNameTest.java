@@ -14,6 +14,7 @@ import io.quorate.recipe.ModelClients;
 import io.quorate.shard.ShardOwner;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -102,6 +103,32 @@ final class DeleteNameTest extends ModelClients {
         assertRefused(overtakenBy(holder.semaphore(NAME)::acquireAsync), Kind.SEMAPHORE, "in use");
 
         assertThat(await(holder.semaphore(NAME).permitsAsync())).isEqualTo(3);
+    }
+
+    @Test
+    void holderThatCreatesTheQueueKeepsThePermits() {
+        DistributedSemaphore semaphore = open("holder").semaphore(NAME);
+        await(semaphore.setPermitsAsync(3));
+
+        assertRefused(overtakenBy(semaphore::acquireAsync), Kind.SEMAPHORE, "in use");
+
+        assertThat(await(semaphore.permitsAsync())).isEqualTo(3);
+    }
+
+    @Test
+    void onlyInstanceOfAJobCountsBetweenTwoTerms() {
+        Quorate client = open("client");
+        ScheduledJob job = ScheduledJob.builder(NAME, Schedule.every(MINUTE))
+                .clock(() -> Instant.EPOCH)
+                .asyncTask(CompletableFuture::completedFuture)
+                .build(client);
+        job.start();
+        settle();
+        job.leadership().orElseThrow().stepDown();
+        time().advance(Duration.ofMillis(20));
+        assertThat(job.leadership()).isEmpty();
+
+        assertRefused(client, Kind.JOB, "in use");
     }
 
     @Test
