@@ -157,6 +157,8 @@ final class WayOutTest {
         // Long names reach the limits in fewer steps.
         String prefix = "n".repeat(200);
         List<Object> handles = new ArrayList<>();
+        List<CompletableFuture<?>> deletions = new ArrayList<>();
+
         return Stream.of(new Row(
                 kind.name(),
                 (client, n) -> handles.add(use.begin(client, prefix + handles.size())),
@@ -166,7 +168,12 @@ final class WayOutTest {
                     } else if (handles.get(n) instanceof LockLease lease) {
                         lease.closeAsync().get();
                     }
-                    client.admin().delete(kind, prefix + n).get();
+                    // The deletion of a job waits for its instances, so the waits overlap.
+                    deletions.add(client.admin().delete(kind, prefix + n));
+                    if (kind != Kind.JOB || deletions.size() == 20 || n == handles.size() - 1) {
+                        deletions.forEach(CompletableFuture::join);
+                        deletions.clear();
+                    }
                 },
                 true));
     }

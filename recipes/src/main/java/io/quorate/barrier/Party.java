@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Commit;
+import io.quorate.CommitFailedException;
 import io.quorate.CommitResult;
 import io.quorate.Entry;
 import io.quorate.Guard;
@@ -81,6 +82,8 @@ final class Party extends Recipe implements Arrival {
     private Subscription quietWait = () -> {};
     private boolean isWatching;
     private boolean isCommitting;
+    private @Nullable QuorateException refusal;
+
     private @Nullable Session watchSession;
     private @Nullable QuorateException watchFailure;
     private @Nullable BarrierState state;
@@ -481,6 +484,9 @@ final class Party extends Recipe implements Arrival {
         send(step)
                 .whenComplete((done, failure) -> serialExecutor().execute(() -> {
                     isCommitting = false;
+                    QuorateException cause = failure == null ? null : Failures.of(failure);
+                    // A conflict with another party explains no timeout.
+                    refusal = cause instanceof CommitFailedException ? null : cause;
                     if (batches > before) {
                         act();
                     } else if (failure != null && stage != Stage.OVER) {
@@ -507,7 +513,7 @@ final class Party extends Recipe implements Arrival {
 
     private String whyLate() {
         BarrierState now = state;
-        QuorateException cause = ticket.lastFailure().orElse(watchFailure);
+        QuorateException cause = ticket.lastFailure().orElse(watchFailure != null ? watchFailure : refusal);
         if (cause != null) {
             return String.valueOf(cause.getMessage());
         }

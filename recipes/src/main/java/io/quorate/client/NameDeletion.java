@@ -147,10 +147,24 @@ final class NameDeletion {
     }
 
     private CompletableFuture<Result> removeParents(Session session, Result result) {
-        return CompletableFuture.allOf(roots.stream()
-                        .map(root -> RecipeKeys.removeEmptyAbove(session, root))
-                        .toArray(CompletableFuture<?>[]::new))
+        return CompletableFuture.allOf(
+                        roots.stream().map(root -> removeParents(session, root)).toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> result);
+    }
+
+    private CompletableFuture<Void> removeParents(Session session, Key root) {
+        if (rejoinTime == null || !root.equals(roots.get(0))) {
+            return RecipeKeys.removeEmptyAbove(session, root);
+        }
+        // The backend does not remove the parents of a queue that this deletion has created.
+        return RecipeKeys.removeEmpty(
+                session,
+                Stream.iterate(
+                                root,
+                                key -> key.segments().size() > 1,
+                                key -> key.parent().orElseThrow())
+                        .skip(1)
+                        .toList());
     }
 
     private CompletableFuture<Result> afterConflict(Session session, Throwable failure) {
