@@ -4,8 +4,10 @@ import static io.quorate.spring.BareApplication.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.job.JobRun;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.ScheduledJob;
+import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.shard.Shard;
@@ -18,12 +20,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.scheduling.config.ScheduledTask;
@@ -211,5 +216,67 @@ final class AnnotatedBeansTest {
         application.stop();
 
         eventually(() -> !served.join().isHeld());
+    }
+
+    static class Cleaner {
+        @LeaderOnly("idle")
+        void run() {}
+    }
+
+    @Test
+    void runningMethodDelaysOnlyItsOwnHandOver() {
+        application.registerBean(Reminder.class);
+        application.registerBean(Cleaner.class);
+        application.registerBean(LeaderLatch.class, () -> application.quorate().leaderLatch("bean"));
+        application.with("quorate.leader-only-grace", "1h").refresh();
+        LeaderLatch latch = application.getBean(LeaderLatch.class);
+        eventually(latch::hasLeadership);
+        FutureTask<?> stop = new FutureTask<>(application::stop, "stopped");
+
+        application.getBean(Reminder.class).run(() -> {
+            new Thread(stop).start();
+            eventually(() -> !latch.hasLeadership() && !application.current().leads("idle"));
+            assertThat(application.current().leadership().shouldStop()).isFalse();
+            assertThat(stop.isDone()).isFalse();
+        });
+
+        assertThat(stop).succeedsWithin(BareApplication.LIMIT);
+    }
+
+    static class SlowReport {
+        final CompletableFuture<JobRun> begun = new CompletableFuture<>();
+        final CompletableFuture<String> mayEnd = new CompletableFuture<>();
+
+        @ClusterScheduled(name = "a", every = "${every:999d}", closeTimeout = "1h")
+        void run(JobRun run) {
+            begun.complete(run);
+            mayEnd.join();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"999d", "-"})
+    void stopWaitsForTheRunOfACurrentOrRemovedJob(String every) throws InterruptedException {
+        SlowReport report = new SlowReport();
+        application.registerBean(SlowReport.class, () -> report);
+        RecipeLifecycle lifecycle = application.started().getBean(RecipeLifecycle.class);
+        application
+                .quorate()
+                .scheduledJob("a", after -> Optional.empty(), run -> {})
+                .runNow();
+        Thread stop = new Thread(lifecycle::stop);
+        try {
+            assertThat(report.begun).succeedsWithin(BareApplication.LIMIT);
+            application.with("every", every);
+            lifecycle.followProperties();
+
+            stop.start();
+
+            eventually(() -> stop.getState() != Thread.State.RUNNABLE);
+            assertThat(stop.isAlive()).isTrue();
+        } finally {
+            report.mayEnd.complete("");
+        }
+        eventually(() -> !stop.isAlive());
     }
 }

@@ -21,6 +21,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,9 +32,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -42,9 +46,11 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -249,6 +255,9 @@ final class AnnotatedTransactionsTest {
     @Test
     void everyTransactionUnderALockIsFenced() {
         Runnable work = AnnotatedTransactionsTest::writeAndLose;
+        // After one commit, the fence knows the database of the pool.
+        accounts.inOwnTransaction(() -> {});
+        assertFenced(() -> accounts.locked(() -> accounts.inOwnTransaction(work)));
         assertFenced(() -> accounts.inOwnTransaction(work));
         assertFenced(() -> transaction.executeWithoutResult(status -> accounts.locked(work)));
         assertFenced(() -> transaction.executeWithoutResult(status -> accounts.inOwnTransaction(work)));
@@ -303,7 +312,10 @@ final class AnnotatedTransactionsTest {
 
             assertFenced(
                     () -> bean.inOwnTransaction(() -> writeAndLose(context.getBean(DataSource.class), lock(context))));
-            bean.inOwnTransaction(() -> entities.find(Account.class, 1).balance++);
+            bean.inOwnTransaction(() -> {
+                context.getBean(TransactionFence.class).protect(lock(context));
+                entities.find(Account.class, 1).balance++;
+            });
 
             assertThat(balance()).isEqualTo("1");
         }
@@ -329,8 +341,35 @@ final class AnnotatedTransactionsTest {
                 .isEqualTo(5);
     }
 
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void managerThatCannotBeFencedIsReportedOnce(CapturedOutput log) {
+        Map<String, TransactionTemplate> reasons = Map.of(
+                "it exposes no JDBC connection", templateOf(new AsyncMethodsTest.Commits()),
+                "it runs in another database", templateOf(new DriverManagerDataSource("jdbc:h2:mem:")));
+        reasons.forEach((reason, template) -> {
+            for (int i = 0; i < 2; i++) {
+                accounts.locked(() -> template.executeWithoutResult(status -> {}));
+                assertThat(log).containsOnlyOnce(reason);
+            }
+        });
+    }
+
     private static TransactionTemplate templateOf(DataSource dataSource) {
-        return new TransactionTemplate((PlatformTransactionManager)
-                APPLICATION.getBeanFactory().initializeBean(new DataSourceTransactionManager(dataSource), "second"));
+        return templateOf(new DataSourceTransactionManager(dataSource));
+    }
+
+    private static TransactionTemplate templateOf(PlatformTransactionManager manager) {
+        return new TransactionTemplate(
+                (PlatformTransactionManager) APPLICATION.getBeanFactory().initializeBean(manager, "second"));
+    }
+
+    @Test
+    void otherDatabaseIsRefusedAboveReadCommitted() {
+        TransactionTemplate h2 = templateOf(new DriverManagerDataSource("jdbc:h2:mem:"));
+        h2.executeWithoutResult(status -> accounts.locked(() -> {}));
+        h2.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+        assertThatThrownBy(() -> h2.executeWithoutResult(status -> accounts.locked(() -> {})))
+                .hasMessageContainingAll("Accounts.locked", "above READ COMMITTED");
     }
 }

@@ -20,6 +20,7 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.FetchType;
+import jakarta.persistence.FlushModeType;
 import jakarta.persistence.Id;
 import jakarta.persistence.Lob;
 import jakarta.persistence.LockModeType;
@@ -46,7 +47,9 @@ import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Select;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
+import org.hibernate.SessionFactory;
 import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.engine.jdbc.connections.spi.AbstractDataSourceBasedMultiTenantConnectionProviderImpl;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -196,6 +199,14 @@ final class EarlierReadsTest {
         @ManyToOne(fetch = FetchType.LAZY, cascade = CascadeType.DETACH)
         @Nullable
         Price price;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        @Nullable
+        Route main;
+
+        /** Hibernate queues an addition without loading this list. */
+        @OneToMany(mappedBy = "main", cascade = CascadeType.PERSIST)
+        List<Route> detours = new ArrayList<>();
     }
 
     @Embeddable
@@ -206,6 +217,19 @@ final class EarlierReadsTest {
 
     static class Label {
         public String text = "new";
+    }
+
+    @SuppressWarnings("serial")
+    static class Tenants extends AbstractDataSourceBasedMultiTenantConnectionProviderImpl<Object> {
+        @Override
+        protected DataSource selectAnyDataSource() {
+            return SERVER.dataSource();
+        }
+
+        @Override
+        protected DataSource selectDataSource(Object tenant) {
+            return SERVER.dataSource();
+        }
     }
 
     record Command(Object target) {}
@@ -314,15 +338,22 @@ final class EarlierReadsTest {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void detachedArgumentIsReportedOnce(CapturedOutput log) {
-        Cart cart = cart();
-        work.review(cart);
-        assertThat(log).doesNotContain("detached");
-        closeView(factory);
+        // Each application reports a method only once.
+        try (BareApplication application = new BareApplication(Work.class).started()) {
+            Work fresh = application.getBean(Work.class);
+            Cart cart = cart();
+            fresh.review(cart);
+            fresh.accept("no entity");
+            assertThat(log).doesNotContain("detached");
+            fresh.accept(List.of(cart, new Price(), new Price()));
+            closeView(factory);
 
-        work.review(cart);
-        work.review(cart);
-
-        assertThat(log).containsOnlyOnce("review got a detached or new Cart");
+            fresh.review(cart);
+            fresh.review(cart);
+        }
+        assertThat(log)
+                .containsOnlyOnce("review got a detached or new Cart")
+                .containsOnlyOnce("accept got a detached or new Price");
     }
 
     @Test
@@ -398,6 +429,9 @@ final class EarlierReadsTest {
         cart().total = 5;
         work.locked(() -> {});
         assertTotal(0);
+        assertThat(entities.getFlushMode()).isEqualTo(FlushModeType.AUTO);
+        transaction.executeWithoutResult(status -> {});
+        assertTotal(5);
     }
 
     @Test
@@ -478,7 +512,7 @@ final class EarlierReadsTest {
     void deletedArgumentIsRefused() {
         Cart cart = cart();
         SERVER.query("truncate cart cascade");
-        assertRefused(() -> work.increment(cart), "its row was deleted");
+        assertRefused(() -> work.increment(cart), "Cart is an argument, but its row was deleted");
     }
 
     @Test
@@ -538,6 +572,8 @@ final class EarlierReadsTest {
                 "update cart set note = 'new'; insert into item (id, version, amount, cart_id) values (2, 0, 1, 1)");
         work.accept(List.of(cart.note, cart.items.get(0)));
         assertThat(cart.items).hasSize(2);
+        SERVER.query("update cart set city = 'Rome'");
+        work.accept(cart.address.city);
     }
 
     @Test
@@ -598,16 +634,27 @@ final class EarlierReadsTest {
         second.setDataSource(SERVER.dataSource());
         second.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
         second.setManagedTypes(PersistenceManagedTypes.of(Price.class.getName()));
-        second.setJpaPropertyMap(Map.of("hibernate.cache.use_second_level_cache", false));
+        second.setJpaPropertyMap(Map.of(
+                "hibernate.cache.use_second_level_cache",
+                false,
+                "hibernate.multi_tenant_connection_provider",
+                new Tenants()));
         second.afterPropertiesSet();
         EntityManagerFactory other = requireNonNull(second.getObject());
-        openInView(other);
+        // This factory opens no session without a tenant.
+        Object tenant = "ana";
+        Session session = other.unwrap(SessionFactory.class)
+                .withOptions()
+                .tenantIdentifier(tenant)
+                .openSession();
+        TransactionSynchronizationManager.bindResource(other, new EntityManagerHolder(session));
         try {
-            List<Price> prices = List.of(
-                    entities.find(Price.class, 1),
-                    SharedEntityManagerCreator.createSharedEntityManager(other).find(Price.class, 1));
+            List<Price> prices = List.of(entities.find(Price.class, 1), session.find(Price.class, 1));
             SERVER.query("update price set cents = 10");
             work.locked(() -> assertThat(prices).allMatch(price -> price.cents == 10));
+            closeView(factory);
+            // The remaining session does not know this type.
+            work.accept(new Cart());
         } finally {
             closeView(other);
             second.destroy();
@@ -698,8 +745,10 @@ final class EarlierReadsTest {
     @Test
     void reloadDiscardsNoChangeOfAPart() {
         route();
-        List<Consumer<Route>> changes =
-                List.of(route -> route.cargo.seal[0]++, route -> Collections.reverse(route.stops));
+        List<Consumer<Route>> changes = List.of(
+                route -> route.cargo.seal[0]++,
+                route -> Collections.reverse(route.stops),
+                route -> route.detours.add(new Route()));
         for (Consumer<Route> change : changes) {
             change.accept(entities.find(Route.class, 1));
             SERVER.query("update route set weight = weight + 1");
@@ -748,5 +797,25 @@ final class EarlierReadsTest {
         transaction.executeWithoutResult(status -> cart.created = Instant.ofEpochSecond(2, 1));
         SERVER.query("update cart set created = created - interval '1 second'");
         work.locked(() -> assertThat(cart.created).isEqualTo(Instant.ofEpochSecond(1)));
+    }
+
+    @Test
+    void optimisticLockOnAnUnchangedRowIsNoConflict() {
+        transaction.executeWithoutResult(status -> {
+            Cart cart = cart();
+            entities.find(Item.class, 1, LockModeType.OPTIMISTIC);
+            addTenElsewhere();
+            work.increment(cart);
+        });
+        assertTotal(11);
+    }
+
+    @Test
+    void embeddedValueMayVanishAndReturn() {
+        Cart cart = cart();
+        SERVER.query("update cart set city = null");
+        work.locked(() -> assertThat(cart.address).isNull());
+        SERVER.query("update cart set city = 'Rome'");
+        work.locked(() -> assertThat(cart.address.city).isEqualTo("Rome"));
     }
 }

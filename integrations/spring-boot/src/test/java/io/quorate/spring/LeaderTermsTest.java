@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
@@ -122,8 +123,30 @@ final class LeaderTermsTest {
             ensemble.clock().advance(Duration.ofSeconds(10));
             assertThat(application.current().leads("billing")).isTrue();
             work().remind(Assertions::fail);
+            CompletableFuture<Leadership> next = new CompletableFuture<>();
+            CompletableFuture.runAsync(() -> work().remind(
+                                    () -> next.complete(application.current().leadership())))
+                    .join();
+            assertThat(next.getNow(term)).as("the term of another thread").isNotSameAs(term);
         });
-        assertThat(term()).get().isNotSameAs(term);
+        Leadership second = term().orElseThrow();
+        assertThat(second).isNotSameAs(term);
+        second.stepDown();
+        assertThat(term()).get().isNotSameAs(second);
+    }
+
+    @Test
+    void stoppingTermEndsWithItsLastCall() {
+        application.startedOn(client);
+        Leadership term = term().orElseThrow();
+        work().bill(() -> {
+            term.stepDown();
+            ensemble.clock().advance(Duration.ofMillis(100));
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(term.isHeld()).isTrue();
+        });
+        ensemble.clock().advance(Duration.ofMillis(100));
+        assertThat(term.isHeld()).isFalse();
     }
 
     @Test

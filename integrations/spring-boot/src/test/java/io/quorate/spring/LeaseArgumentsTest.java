@@ -29,4 +29,16 @@ final class LeaseArgumentsTest {
 
         assertThat(resolvers.get(0).supportsParameter(parameter)).isEqualTo(skips);
     }
+
+    @ParameterizedTest
+    @CsvSource({"guarded, 0, true", "guarded, 1, false", "plain, 0, false"})
+    void webFluxSkipsOnlyTheLeaseOfAGuardedMethod(String method, int index, boolean skips)
+            throws NoSuchMethodException {
+        var resolver = (org.springframework.web.reactive.result.method.HandlerMethodArgumentResolver)
+                new ReactiveLeaseArguments().quorateReactiveLeaseArguments();
+        MethodParameter parameter =
+                new MethodParameter(Controller.class.getMethod(method, LockLease.class, String.class), index);
+
+        assertThat(resolver.supportsParameter(parameter)).isEqualTo(skips);
+    }
 }

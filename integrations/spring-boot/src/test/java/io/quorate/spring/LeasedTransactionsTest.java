@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.OwnershipLostException;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
+import jakarta.persistence.EntityManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -27,6 +29,7 @@ import org.springframework.transaction.annotation.AnnotationTransactionAttribute
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** How long a lease outlasts its method for each way to nest transactions. Needs no database. */
@@ -212,5 +215,22 @@ final class LeasedTransactionsTest {
     void innerLockEndsWhileTheOuterOneLasts() {
         accounts.joins(
                 "a", null, outer -> assertThat(accounts.suspends(null).isHeld()).isFalse());
+    }
+
+    @Test
+    void releaseKeepsTheInterruptOfTheMethod() {
+        accounts.joins("a", null, lease -> Thread.currentThread().interrupt());
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void entityManagerOfAnotherProviderIsRefused() {
+        EntityManager other = ProxyFactory.getProxy(EntityManager.class, (MethodInterceptor) call -> "no Session");
+        TransactionSynchronizationManager.bindResource(this, new EntityManagerHolder(other));
+        try {
+            assertThatThrownBy(() -> accounts.plain(null)).hasMessageContaining("only those of Hibernate");
+        } finally {
+            TransactionSynchronizationManager.unbindResource(this);
+        }
     }
 }

@@ -111,7 +111,7 @@ final class RefusedAnnotationsTest {
         static void run() {}
     }
 
-    @Refused("final class")
+    @Refused("remove 'final' or 'sealed'")
     static final class FinalClass {
         @Locked("a")
         void run() {}
@@ -391,7 +391,8 @@ final class RefusedAnnotationsTest {
 
     @Test
     void secondJobOfANameEndsTheStart() {
-        assertRefused(application.withBean("one", Report.class).withBean("two", Report.class), "two methods");
+        assertRefused(
+                application.withBean("one", Report.class).withBean("two", Report.class), "two methods", "bean 'one'");
         assertRefused(application.withUserConfiguration(Report.class, DeclaredJob.class), "is also the job");
     }
 

@@ -179,4 +179,25 @@ final class SelfCallsTest {
         SelfCalls.warnOf(Overriding.class, Overriding.class.getDeclaredMethod("run"));
         assertThat(log).contains("on 'this' in [direct]");
     }
+
+    static class TwoLeaders {
+        @LeaderOnly("a")
+        void run() {}
+
+        @LeaderOnly("a")
+        void same() {
+            run();
+        }
+
+        @LeaderOnly("b")
+        void other() {
+            run();
+        }
+    }
+
+    @Test
+    void onlyTheSameLeadershipCoversACall(CapturedOutput log) throws NoSuchMethodException {
+        SelfCalls.warnOf(TwoLeaders.class, TwoLeaders.class.getDeclaredMethod("run"));
+        assertThat(log).contains("on 'this' in [other]");
+    }
 }

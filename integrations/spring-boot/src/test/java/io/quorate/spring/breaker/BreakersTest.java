@@ -163,4 +163,32 @@ final class BreakersTest {
                             .isEqualTo(10);
                 });
     }
+
+    @Test
+    void customizersRankBetweenDefaultsAndOwnProperties() {
+        with("defaults.slow-call-rate-threshold=10", "instances.bank.failure-rate-threshold=20")
+                .run(context -> {
+                    CircuitBreakers breakers = context.getBean(CircuitBreakers.class);
+                    CircuitBreaker bank = breakers.get("bank");
+                    breakers.customize("bank", options -> options.slowCallRateThreshold(30));
+                    breakers.customize("bank", options -> options.failureRateThreshold(40));
+
+                    assertThat(bank.options())
+                            .returns(30.0, CircuitBreakerOptions::slowCallRateThreshold)
+                            .returns(20.0, CircuitBreakerOptions::failureRateThreshold);
+                    assertThat(options(context, "other").slowCallRateThreshold())
+                            .isEqualTo(10);
+                });
+    }
+
+    @Test
+    void newPropertyReachesABreakerOfTheClient() {
+        application
+                .withConfiguration(AutoConfigurations.of(ConfigurationPropertiesRebinderAutoConfiguration.class))
+                .run(context -> {
+                    CircuitBreaker bank = context.getBean(Quorate.class).circuitBreaker("bank");
+                    changeBank(context, "failure-rate-threshold", "20");
+                    assertThat(bank.options().failureRateThreshold()).isEqualTo(20);
+                });
+    }
 }
