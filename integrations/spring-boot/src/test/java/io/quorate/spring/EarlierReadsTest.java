@@ -51,6 +51,9 @@ import org.hibernate.SessionFactory;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.engine.jdbc.connections.spi.AbstractDataSourceBasedMultiTenantConnectionProviderImpl;
 import org.hibernate.type.SqlTypes;
+import org.hibernate.type.descriptor.WrapperOptions;
+import org.hibernate.type.descriptor.java.JavaType;
+import org.hibernate.type.format.FormatMapper;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -95,6 +98,7 @@ final class EarlierReadsTest {
                     "spring.main.banner-mode=off",
                     "spring.datasource.hikari.schema=public",
                     "spring.jpa.hibernate.ddl-auto=create",
+                    "spring.jpa.properties.hibernate.type.json_format_mapper=" + LabelFormat.class.getName(),
                     "spring.datasource.url=" + SERVER.jdbcUrl())
             .run();
 
@@ -229,6 +233,21 @@ final class EarlierReadsTest {
         @Override
         protected DataSource selectDataSource(Object tenant) {
             return SERVER.dataSource();
+        }
+    }
+
+    /** Stores a label as a JSON string. With Spring Boot 4, Hibernate finds no JSON library here. */
+    public static class LabelFormat implements FormatMapper {
+        @Override
+        public <T> T fromString(CharSequence json, JavaType<T> type, WrapperOptions options) {
+            Label label = new Label();
+            label.text = json.subSequence(1, json.length() - 1).toString();
+            return type.getJavaTypeClass().cast(label);
+        }
+
+        @Override
+        public <T> String toString(T value, JavaType<T> type, WrapperOptions options) {
+            return '"' + ((Label) value).text + '"';
         }
     }
 
@@ -725,7 +744,7 @@ final class EarlierReadsTest {
 
         SERVER.query("update route_stops set city = case place when 0 then 'Rome' else 'Bonn' end");
         work.locked(() -> assertThat(route.stops.get(0).city).isEqualTo("Rome"));
-        SERVER.query("update route set label = jsonb_build_object('text', 'old')");
+        SERVER.query("update route set label = to_jsonb('old'::text)");
         work.locked(() -> assertThat(route.label.text).isEqualTo("old"));
         SERVER.query("insert into price (id, cents) values (2, 0); update route set price_id = 2");
         work.locked(() -> assertThat(route.price).isSameAs(entities.getReference(Price.class, 2)));
