@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.json.JsonParserFactory;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
@@ -198,9 +200,8 @@ final class ExtremeSettingsTest {
                     case "postgres" ->
                         starts(
                                 name,
-                                () -> PostgresConfiguration.optionsOf(
-                                        Binder.get(new MockEnvironment().withProperty(name, value))
-                                                .bindOrCreate("quorate.postgres", QuorateProperties.Postgres.class)));
+                                () -> PostgresConfiguration.optionsOf(Binder.get(environmentOf(Map.of(name, value)))
+                                        .bindOrCreate("quorate.postgres", QuorateProperties.Postgres.class)));
                     default -> checkClient(name, value);
                 }
             });
@@ -217,16 +218,19 @@ final class ExtremeSettingsTest {
 
     /** Reads the options as the starter does, but starts no member. */
     private static void checkMember(String name, String value, Path key) {
-        MockEnvironment environment = new MockEnvironment()
-                .withProperty("quorate.member.addresses", "shop-{ordinal}.shop:7400")
-                .withProperty("quorate.member.ordinal", "0")
-                .withProperty(
-                        "quorate.member.directory", key.resolveSibling("data").toString())
-                .withProperty(
-                        "quorate.member.backup.directory",
-                        key.resolveSibling("backups").toString())
-                .withProperty("quorate.member.key-file", key.toString())
-                .withProperty(name, value);
+        Map<String, Object> settings = new HashMap<>(Map.of(
+                "quorate.member.addresses",
+                "shop-{ordinal}.shop:7400",
+                "quorate.member.ordinal",
+                "0",
+                "quorate.member.directory",
+                key.resolveSibling("data").toString(),
+                "quorate.member.backup.directory",
+                key.resolveSibling("backups").toString(),
+                "quorate.member.key-file",
+                key.toString()));
+        settings.put(name, value);
+        MockEnvironment environment = environmentOf(settings);
         starts(name.substring("quorate.member".length()), () -> MemberOptions.from(MemberSettings.of(environment)));
     }
 
@@ -261,5 +265,12 @@ final class ExtremeSettingsTest {
                 AttributeParsers.of(Scheduled.class, attribute).orElseThrow();
         parser.accept(valid);
         assertThatThrownBy(() -> parser.accept(invalid)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    /** Avoids {@code withProperty}, whose signature differs between Spring 6 and 7. */
+    private static MockEnvironment environmentOf(Map<String, Object> properties) {
+        MockEnvironment environment = new MockEnvironment();
+        environment.getPropertySources().addFirst(new MapPropertySource("test", properties));
+        return environment;
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.embedded.testing.VirtualEnsemble;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.mock.env.MockEnvironment;
 
 /** Lets tests of other packages try the properties of breakers without an application. */
@@ -14,7 +16,9 @@ public final class BreakerCalls {
 
     /** Binds a property, and lets a call through a breaker fail. */
     public static void callWith(String property, String value) {
-        BreakerProperties properties = BreakerProperties.of(new MockEnvironment().withProperty(property, value));
+        MockEnvironment environment = new MockEnvironment();
+        environment.getPropertySources().addFirst(new MapPropertySource("test", Map.of(property, value)));
+        BreakerProperties properties = BreakerProperties.of(environment);
         try (VirtualEnsemble ensemble = VirtualEnsemble.start(1)) {
             new CircuitBreakers(ensemble.client("shop").quorate(), properties)
                     .get("bank")
