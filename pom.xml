@@ -9,7 +9,7 @@
 
   <name>Quorate</name>
   <description>Coordination recipes for Java: locks, leader election, live configuration and circuit breakers, on PostgreSQL, on an embedded quorum or on ZooKeeper.</description>
-  <!-- The project has no address yet. Replace this placeholder before you publish: see docs/releasing.md. -->
+  <!-- The project has no address yet. Replace this placeholder before you publish: see docs/maintainers/releasing.md. -->
   <url>https://repository.invalid/quorate</url>
   <inceptionYear>2026</inceptionYear>
   <licenses>
@@ -625,7 +625,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- -Dprevious.release=0.1.0 compares the stable API with that release. See docs/releasing.md. -->
+      <!-- -Dprevious.release=0.1.0 compares the stable API with that release. See docs/maintainers/releasing.md. -->
       <id>compatible</id>
       <activation>
         <property>

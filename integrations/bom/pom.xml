@@ -10,7 +10,7 @@
 
   <name>Quorate BOM</name>
   <description>The versions of all artifacts of Quorate that belong together.</description>
-  <!-- The project has no address yet. Replace this placeholder before you publish: see docs/releasing.md. -->
+  <!-- The project has no address yet. Replace this placeholder before you publish: see docs/maintainers/releasing.md. -->
   <url>https://repository.invalid/quorate</url>
   <licenses>
     <license>

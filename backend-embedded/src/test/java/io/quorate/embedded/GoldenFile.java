@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A resource that freezes the bytes of a format. docs/compatibility.md has the command that writes it again. */
+/** A resource that freezes the bytes of a format. docs/maintainers/formats.md says how to write it again. */
 public final class GoldenFile {
 
     private GoldenFile() {}

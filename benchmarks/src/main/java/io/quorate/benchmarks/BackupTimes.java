@@ -70,7 +70,7 @@ final class BackupTimes {
                 "| --- | --- | --- |"));
         lines.addAll(rows);
         lines.forEach(System.out::println);
-        new Page(Path.of("docs", "benchmarks.md")).replace("backup", lines);
+        new Page(Path.of("docs", "maintainers", "benchmarks.md")).replace("backup", lines);
         Processes.deleteFiles();
     }
 

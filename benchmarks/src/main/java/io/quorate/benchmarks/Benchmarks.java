@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 public final class Benchmarks {
 
     private static final String SHORT = "short";
-    private static final Path PAGE = Path.of("docs", "benchmarks.md");
-    private static final Path CHART = Path.of("docs", "benchmarks.svg");
+    private static final Path PAGE = Path.of("docs", "maintainers", "benchmarks.md");
+    private static final Path CHART = Path.of("docs", "maintainers", "benchmarks.svg");
 
     /**
      * How often the warm-up passes through all loads, so that the compiler has seen each of them before it finishes.

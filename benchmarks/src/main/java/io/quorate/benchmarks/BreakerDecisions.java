@@ -51,7 +51,7 @@ public final class BreakerDecisions {
             }
         }
         cases.sort(Comparator.comparing(Case::instances));
-        Page page = new Page(Path.of("docs/breaker-benchmark.md"));
+        Page page = new Page(Path.of("docs/maintainers/breaker-benchmark.md"));
         page.replace("summary", summary(cases));
         page.replace("settings", Table.of(List.of("a call each", "window, wait, probes"), settings));
         page.replace(
@@ -59,7 +59,7 @@ public final class BreakerDecisions {
                 Stream.of(Outage.values())
                         .flatMap(outage -> table(outage, cases))
                         .toList());
-        Files.write(Path.of("docs/breaker-benchmark.svg"), BreakerChart.of(cases));
+        Files.write(Path.of("docs/maintainers/breaker-benchmark.svg"), BreakerChart.of(cases));
     }
 
     /**

@@ -65,7 +65,8 @@ public final class PostgresLocks {
                     ""));
             lines.addAll(isMillion ? benchmark.million() : benchmark.compare());
             lines.forEach(System.out::println);
-            new Page(Path.of("docs/benchmarks.md")).replace(isMillion ? "postgres-million" : "postgres", lines);
+            new Page(Path.of("docs/maintainers/benchmarks.md"))
+                    .replace(isMillion ? "postgres-million" : "postgres", lines);
         } finally {
             for (AutoCloseable resource : benchmark.resources) {
                 resource.close();

@@ -85,7 +85,7 @@ record Section(String title, String note, int warmUpSeconds, List<Subject> subje
             new Section(
                     "A test suite's first ten starts",
                     "A fresh JVM starts the service, acquires and releases a lock, and stops the service, ten times. The figure is the sum. Beside it are the median of a"
-                            + " start and the longest one, which is the first. A [class archive](testing.md) shortens that one.",
+                            + " start and the longest one, which is the first. A [class archive](../testing.md) shortens that one.",
                     0,
                     List.of(QUORATE_IN_PROCESS, CURATOR_TEST, HAZELCAST_IN_PROCESS),
                     EnumSet.of(Row.STARTS_1, Row.STARTS_3)),

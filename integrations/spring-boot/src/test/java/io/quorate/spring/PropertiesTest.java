@@ -18,19 +18,19 @@ import org.springframework.boot.json.JsonParserFactory;
 final class PropertiesTest {
 
     private static final Path METADATA = Path.of("target/classes/META-INF/spring-configuration-metadata.json");
-    private static final Path GUIDE = Path.of("../../docs/guide/spring-boot.md");
+    private static final Path PAGE = Path.of("../../docs/spring-properties.md");
     private static final String MEMBER = "quorate.member.";
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z.-]+)` \\| (?:`([^`]+)`|–) \\|");
 
     @Test
     void guideListsEveryPropertyWithItsDefault() throws IOException {
         Map<String, String> documented = new TreeMap<>();
-        ROW.matcher(Files.readString(GUIDE))
+        ROW.matcher(Files.readString(PAGE))
                 .results()
                 .forEach(row -> documented.put(row.group(1), String.valueOf(row.group(2))));
         Map<String, String> described = described();
         // The page about circuit breakers has their options, under their names in Java.
-        String options = Files.readString(GUIDE.resolveSibling("circuit-breaker.md"));
+        String options = Files.readString(PAGE.resolveSibling("guide/circuit-breaker.md"));
         assertThat(described.keySet())
                 .filteredOn(name -> name.startsWith("quorate.breakers.defaults."))
                 .isNotEmpty()
@@ -55,7 +55,7 @@ final class PropertiesTest {
 
         assertThat(keys.stream().map(key -> key.equals("member") ? "id" : key.replace(".ID", "")))
                 .containsExactlyInAnyOrderElementsOf(described);
-        assertThat(Files.readString(GUIDE.resolveSibling("../operations/settings.md")))
+        assertThat(Files.readString(PAGE.resolveSibling("operations/settings.md")))
                 .contains(keys.stream()
                         .map(key -> "`" + key.replace("ID", "1") + "`")
                         .toList());

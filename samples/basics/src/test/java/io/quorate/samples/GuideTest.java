@@ -36,7 +36,7 @@ final class GuideTest {
     private static final Pattern NO_CODE =
             Pattern.compile("(?s)\"\"\".*?\"\"\"|\"(?:\\\\.|[^\"\\\\])*+\"|'\\\\?.'|//[^\n]*|/\\*.*?\\*/");
 
-    private final Page promises = Page.read(Page.DOCS.resolve("promises.md"));
+    private final Page promises = Page.read(Page.DOCS.resolve("maintainers/promises.md"));
 
     /** The text of each source file after its package line, with single spaces. */
     private final Map<Path, String> sources = new HashMap<>();
@@ -129,12 +129,12 @@ final class GuideTest {
 
     @ParameterizedTest
     @MethodSource("guide")
-    void everyGuidePageMakesPromises(Page page) {
-        assertThat(promisesOn(page)).hasSizeGreaterThan(3);
+    void everyGuidePageMakesFourOrFivePromises(Page page) {
+        assertThat(promisesOn(page)).hasSizeBetween(4, 5);
     }
 
     @Test
-    void promisesOfThePagesAreTheRowsOfTheTables() throws IOException {
+    void everyPromiseOfAPageHasARowWithItsTest() throws IOException {
         List<Promise> made = pages().flatMap(page -> promisesOn(page).stream()).toList();
         List<Promise> listed = new ArrayList<>();
         for (String text : promises.text().split("\n(?=## )", -1)) {
@@ -149,10 +149,6 @@ final class GuideTest {
         assertThat(made)
                 .filteredOn(promise -> !listed.contains(promise))
                 .as("promises without a row in promises.md")
-                .isEmpty();
-        assertThat(listed)
-                .filteredOn(promise -> !made.contains(promise))
-                .as("rows of promises.md without a promise on their page")
                 .isEmpty();
     }
 

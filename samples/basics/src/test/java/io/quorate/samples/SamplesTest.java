@@ -20,6 +20,7 @@ import io.quorate.samples.job.ScheduledReport;
 import io.quorate.samples.leader.FirstLatch;
 import io.quorate.samples.leader.LeaderAddress;
 import io.quorate.samples.leader.LeaderOnlyJob;
+import io.quorate.samples.lock.FirstLock;
 import io.quorate.samples.lock.GuardedWrite;
 import io.quorate.samples.lock.HangingTask;
 import io.quorate.samples.lock.LimitedJobs;
@@ -84,7 +85,7 @@ final class SamplesTest {
                         example("latches-and-barriers.md", ImportInParts::main, uri),
                         example("leader-election.md", LeaderOnlyJob::main, uri),
                         example("leader-latch.md", FirstLatch::main, uri),
-                        example("locks.md", GuardedWrite::main, uri),
+                        example("locks.md", FirstLock::main, uri),
                         example("multi-lock.md", MoneyTransfer::main, uri),
                         example("own-recipe.md", OwnLock::main, uri),
                         example("read-write-lock.md", SharedCatalog::main, uri),
@@ -129,6 +130,13 @@ final class SamplesTest {
                 .singleElement()
                 .asString()
                 .matches("No other process ships order 42. Fencing token: \\d+");
+    }
+
+    @ParameterizedTest
+    @MethodSource("backends")
+    void guardedWriteSucceedsUnderItsLock(String uri) throws Exception {
+        assertThat(comparable(Output.of(() -> GuardedWrite.main(new String[] {uri}))))
+                .containsExactly("Packed order 42 under token N");
     }
 
     @Test

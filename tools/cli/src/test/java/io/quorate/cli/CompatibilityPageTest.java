@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/compatibility.md names all packages, root keys and headings of the published modules. */
+/** Checks that docs/maintainers/formats.md names all packages, root keys and headings of the published modules. */
 final class CompatibilityPageTest {
 
     private static final Path ROOT = Path.of("../..");
@@ -84,7 +84,7 @@ final class CompatibilityPageTest {
     }
 
     private static String page() throws IOException {
-        return Files.readString(ROOT.resolve("docs/compatibility.md"));
+        return Files.readString(ROOT.resolve("docs/maintainers/formats.md"));
     }
 
     private static List<Path> publishedModules() throws IOException {

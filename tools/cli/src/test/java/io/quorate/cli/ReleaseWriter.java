@@ -21,7 +21,7 @@ import org.apache.curator.test.TestingServer;
 
 /**
  * Writes the data of a release for {@link ReleaseDataTest}. A maintainer runs it once for each release, as
- * docs/compatibility.md describes. It copies each store while the instance runs, so that its session is in the copy.
+ * docs/maintainers/formats.md describes. It copies each store while the instance runs, to include its session.
  */
 final class ReleaseWriter {
 
