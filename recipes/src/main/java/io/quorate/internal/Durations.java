@@ -1,11 +1,12 @@
 package io.quorate.internal;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads durations as people write them in URIs and configuration files. */
+/** Reads durations as people write them in URIs and configuration files, and formats them for messages. */
 public final class Durations {
 
     private static final Pattern COUNT_AND_UNIT = Pattern.compile("(\\d{1,18})\\s*(ns|us|ms|s|m|h|d)");
@@ -47,5 +48,31 @@ public final class Durations {
             case "h" -> Duration.ofHours(count);
             default -> Duration.ofDays(count);
         };
+    }
+
+    /** Formats a duration for a message, such as {@code 250 ms}, {@code 1.5 s}, {@code 5 min} or {@code 1 h 30 min}. */
+    public static String format(Duration duration) {
+        Duration length = capped(duration).abs();
+        if (duration.isNegative()) {
+            return "-" + format(length);
+        } else if (!length.equals(duration)) {
+            return duration.toDays() + " days";
+        } else if (length.isZero()) {
+            return "0 s";
+        } else if (length.toMillis() == 0) {
+            return part(length.toNanos(), 6, "ms").strip();
+        } else if (length.toSeconds() == 0) {
+            return length.toMillis() + " ms";
+        }
+        String parts = part(length.toDays(), 0, length.toDays() == 1 ? "day" : "days")
+                + part(length.toHoursPart(), 0, "h")
+                + part(length.toMinutesPart(), 0, "min")
+                + part(length.toMillis() % 60_000, 3, "s");
+        return parts.strip();
+    }
+
+    private static String part(long digits, int decimals, String unit) {
+        BigDecimal count = BigDecimal.valueOf(digits, decimals).stripTrailingZeros();
+        return digits == 0 ? "" : count.toPlainString() + " " + unit + " ";
     }
 }

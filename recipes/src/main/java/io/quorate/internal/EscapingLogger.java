@@ -2,6 +2,7 @@ package io.quorate.internal;
 
 import static io.quorate.internal.Printable.printable;
 
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,7 +13,7 @@ import org.slf4j.spi.CallerBoundaryAware;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Escapes foreign text in log events, see {@link Printable}.
+ * Escapes foreign text in log events, see {@link Printable}, and formats durations.
  *
  * <p>All classes of Quorate use it, so that no log statement has to know which of its arguments are foreign.
  */
@@ -82,7 +83,9 @@ public final class EscapingLogger extends LegacyAbstractLogger {
     private static Object[] escaped(Object @Nullable [] arguments) {
         Object[] escaped = arguments == null ? new Object[0] : arguments.clone();
         for (int i = 0; i < escaped.length; i++) {
-            if (!(escaped[i] instanceof Number)) {
+            if (escaped[i] instanceof Duration duration) {
+                escaped[i] = Durations.format(duration);
+            } else if (!(escaped[i] instanceof Number)) {
                 escaped[i] = printable(String.valueOf(escaped[i]));
             }
         }

@@ -47,4 +47,9 @@ public final class BackendText {
             throw new IllegalArgumentException(printable(what + " must be a duration such as 500ms, 5s or PT5S"));
         }
     }
+
+    /** Formats a duration for a message, such as {@code 1.5 s} or {@code 5 min}. {@link #logger} does so itself. */
+    public static String format(Duration duration) {
+        return Durations.format(duration);
+    }
 }
