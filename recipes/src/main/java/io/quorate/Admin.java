@@ -294,14 +294,18 @@ public final class Admin implements RecipeHost {
             default -> null;
         };
         return requests.delete(
-                kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " '" + name + "'",
+                inWords(kind) + " '" + name + "'",
                 roots.stream().map(root -> RecipeKeys.moved(key, first, root)).toList(),
                 value -> kind == Kind.ID_GENERATOR && !value.utf8().matches("0?"),
                 rejoinTime);
     }
 
+    private static String inWords(Kind kind) {
+        return kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
     private static IllegalArgumentException hasOwnCall(Kind kind, String call) {
-        return new IllegalArgumentException("this call deletes no " + kind + "; use " + call);
+        return new IllegalArgumentException("this call cannot delete a " + inWords(kind) + "; use " + call);
     }
 
     /**
@@ -335,7 +339,8 @@ public final class Admin implements RecipeHost {
             case SEMAPHORE -> DistributedSemaphore.watchAll(context);
             case LEADERSHIP -> WaitQueue.watchAll(context, LeaderElection.ROOT, GrantRule.FIRST_ONLY);
             case JOB -> WaitQueue.watchAll(context, ScheduledJob.QUEUES, GrantRule.FIRST_ONLY);
-            default -> throw new IllegalArgumentException(kind + " has no queue of holders and waiters");
+            default ->
+                throw new IllegalArgumentException("no " + inWords(kind) + " has a queue of holders and waiters");
         };
     }
 

@@ -38,7 +38,7 @@ public record Commit(List<Guard> guards, List<Op> ops) {
             }
             if (!changed.add(op.key())) {
                 throw new IllegalArgumentException(
-                        printable("a commit changes a key once, but " + op.key() + " occurs twice"));
+                        printable("a commit may change a key only once, but " + op.key() + " occurs twice"));
             }
             if (op instanceof Op.Create create) {
                 String path = create.key().toString();

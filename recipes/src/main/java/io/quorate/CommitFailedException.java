@@ -102,7 +102,7 @@ public final class CommitFailedException extends QuorateException {
                 Reason.PARENT_IS_OWNED,
                 index,
                 key,
-                "creates " + key + " below a session-owned entry, which has no children");
+                "creates " + key + " below a session-owned entry, which cannot have children");
     }
 
     /**
@@ -117,7 +117,7 @@ public final class CommitFailedException extends QuorateException {
                 index,
                 queue,
                 "no ticket was taken in " + queue + ": its entry '" + entry
-                        + "' is no ticket that this release understands, but may be that of a"
+                        + "' is not a ticket that this release understands, but may be that of a"
                         + " newer release or of another program, such as Curator, which may hold the lock; upgrade this"
                         + " client, or give it a namespace of its own. Delete the entry only if its owner is gone");
     }

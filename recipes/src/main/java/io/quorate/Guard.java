@@ -60,7 +60,7 @@ public sealed interface Guard {
         public AllOf {
             parts = List.copyOf(parts);
             if (parts.isEmpty()) {
-                throw new IllegalArgumentException("a guard of no parts says nothing");
+                throw new IllegalArgumentException("a combined guard needs at least one guard");
             }
         }
 

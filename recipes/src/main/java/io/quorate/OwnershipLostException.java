@@ -1,7 +1,7 @@
 package io.quorate;
 
+import io.quorate.internal.Durations;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A lease or a leadership is no longer proven. Another client may hold it now, so stop the work that needs it. Writes
@@ -33,9 +33,9 @@ public final class OwnershipLostException extends QuorateException {
     public static OwnershipLostException provenTooShortly(
             String what, long token, Duration remaining, Duration atLeast) {
         return new OwnershipLostException(
-                what + " (token " + token + ") is proven for another " + remaining.toMillis() + " ms only, not for "
-                        + TimeUnit.MILLISECONDS.convert(atLeast)
-                        + " ms; wait for a renewal, or begin nothing that takes longer",
+                what + " (token " + token + ") is guaranteed for only " + Durations.format(remaining)
+                        + " more, not for " + Durations.format(atLeast)
+                        + "; wait for a renewal, or begin nothing that takes longer",
                 token);
     }
 
@@ -44,7 +44,7 @@ public final class OwnershipLostException extends QuorateException {
     public static OwnershipLostException stale(long token, long highest) {
         return new OwnershipLostException(
                 "token " + token + " is stale: a holder with token " + highest
-                        + " has been here; stop what was done under the old token and acquire again",
+                        + " has used the resource; stop what was done under the old token and acquire again",
                 token);
     }
 

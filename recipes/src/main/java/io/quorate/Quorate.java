@@ -9,6 +9,7 @@ import io.quorate.config.ConfigWatcher;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
+import io.quorate.internal.Durations;
 import io.quorate.job.JobRun;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
@@ -407,7 +408,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
          */
         public Builder operationTimeout(Duration timeout) {
             if (timeout.isNegative() || timeout.isZero()) {
-                throw new IllegalArgumentException("the operation timeout must be positive, but is " + timeout);
+                throw new IllegalArgumentException(
+                        "the operation timeout must be positive, but is " + Durations.format(timeout));
             }
             operationTimeout = timeout;
             return this;

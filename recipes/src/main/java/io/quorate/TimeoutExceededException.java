@@ -1,5 +1,6 @@
 package io.quorate;
 
+import io.quorate.internal.Durations;
 import java.time.Duration;
 
 /**
@@ -12,6 +13,9 @@ public final class TimeoutExceededException extends QuorateException {
 
     /** Creates the exception from what was waited for, for how long, and what can be said about the reason. */
     public TimeoutExceededException(String what, Duration waited, String reason) {
-        super(Outcome.DID_NOT_HAPPEN, what + " did not succeed within " + waited + ": " + reason, null);
+        super(
+                Outcome.DID_NOT_HAPPEN,
+                what + " did not succeed within " + Durations.format(waited) + ": " + reason,
+                null);
     }
 }

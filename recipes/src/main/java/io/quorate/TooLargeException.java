@@ -15,7 +15,7 @@ public final class TooLargeException extends QuorateException {
     public TooLargeException(String what, long limit, long actual) {
         super(
                 Outcome.DID_NOT_HAPPEN,
-                "too many " + what + ": at most " + limit + " are allowed, these are " + actual + "; split them up",
+                "too many " + what + ": at most " + limit + " are allowed, but there are " + actual + "; split them up",
                 null);
         this.limit = limit;
         this.actual = actual;

@@ -115,7 +115,7 @@ class CommitTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() ->
                             LIMITS.check(options.toBuilder().timeout(outside).build()))
-                    .withMessageContainingAll("PT1S", "PT9S");
+                    .withMessageContainingAll("1 s", "9 s");
         }
     }
 

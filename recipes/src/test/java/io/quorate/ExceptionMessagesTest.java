@@ -68,7 +68,7 @@ class ExceptionMessagesTest {
                         new TimeoutExceededException("acquiring", Duration.ofSeconds(2), "busy"),
                         Outcome.DID_NOT_HAPPEN,
                         "acquiring",
-                        "PT2S",
+                        "2 s",
                         "busy"),
                 failure(new SessionClosedException(SESSION), Outcome.GONE, "0x2a", "open a new session"),
                 failure(new SessionExpiredException(SESSION), Outcome.GONE, "0x2a", "open a new session"),

@@ -282,7 +282,7 @@ final class Party extends Recipe implements Arrival {
         } else if (late != null && BackendUnavailableException.Reason.OVERLOADED.isReasonOf(watchFailure)) {
             // The backend refuses the watch. Without the state, this party cannot give up with a certain outcome.
             end(new OutcomeUnknownException(
-                    "the time for " + this + " is over, and the round may be broken: " + whyLate(), watchFailure));
+                    this + " timed out, and the round may be broken: " + whyLate(), watchFailure));
         } else if (now != null && (isCurrent(now, mine) || hasOutlivedSessionOf(mine))) {
             if (!lacksOnlySignsOfLife(now, mine)) {
                 timeout.backendHasAnswered();

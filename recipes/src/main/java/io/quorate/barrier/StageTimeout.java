@@ -81,8 +81,7 @@ final class StageTimeout {
             timer.set(
                     context.operationTimeout(),
                     () -> onNoOutcome.accept(new OutcomeUnknownException(
-                            "the time for " + what
-                                    + " is over, and the backend did not confirm that this party has given up;"
+                            what + " timed out, and the backend did not confirm that this party has given up;"
                                     + " do not rely on this round",
                             late)));
             onTimeout.run();

@@ -165,7 +165,7 @@ public final class AdminRequests {
                 what,
                 request,
                 cause -> new OutcomeUnknownException(
-                        what + " was not confirmed and may have happened; it does no harm to try again", cause));
+                        what + " was not confirmed and may have happened; it is safe to retry", cause));
     }
 
     /**

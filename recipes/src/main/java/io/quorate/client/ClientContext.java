@@ -115,7 +115,7 @@ final class ClientContext implements RecipeContext {
     public void ensureNotInEventLoop() {
         if (sessions.inEventLoop()) {
             throw new IllegalStateException(
-                    "a blocking call on the session's event loop would wait for itself; use the asynchronous form here");
+                    "a blocking call on the session's event loop would deadlock; use the asynchronous form here");
         }
     }
 

@@ -111,7 +111,7 @@ final class GroupRegistration extends Recipe implements ServiceRegistration {
         CompletableFuture<?> marked = announced
                 .thenCompose(done -> writeMarker())
                 .exceptionally(failure -> {
-                    log.info("Callers may take the end of the {} for a crash: {}", this, failure.getMessage());
+                    log.info("Callers may mistake the end of the {} for a crash: {}", this, failure.getMessage());
                     return null;
                 });
         return CompletableFuture.allOf(marked, drainTimeOver);

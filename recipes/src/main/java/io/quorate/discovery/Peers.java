@@ -185,7 +185,8 @@ final class Peers {
                 (keepsMissing || afterVanishing) && missing > registered().count();
         if (most && !keepsMissing) {
             log.warn(
-                    "{} instances of {} have disappeared within a minute, which are most; those that answer are called for up to {}",
+                    "{} instances of {}, the majority, have disappeared within a minute;"
+                            + " those that answer are still called for up to {}",
                     missing,
                     what,
                     KEPT);

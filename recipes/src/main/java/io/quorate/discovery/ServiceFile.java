@@ -93,7 +93,7 @@ final class ServiceFile {
             Optional<byte[]> content = file.read();
             return content.isEmpty() ? Optional.empty() : Optional.of(parse(content.get()));
         } catch (IOException | RuntimeException e) {
-            log.error("The kept instances of service '{}' cannot be used: {}", name, e.toString());
+            log.error("The saved instances of service '{}' cannot be used: {}", name, e.toString());
             return Optional.empty();
         } finally {
             gate.leave();
@@ -123,7 +123,7 @@ final class ServiceFile {
                 instances.add(ServiceNote.read(Bytes.utf8(in.readUTF()), registered));
             } catch (IllegalArgumentException e) {
                 // A later release may have written it.
-                log.warn("Skipped a kept instance of service '{}': {}", name, e.getMessage());
+                log.warn("Skipped a saved instance of service '{}': {}", name, e.getMessage());
                 invalid++;
             }
         }

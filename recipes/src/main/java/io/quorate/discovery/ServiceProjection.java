@@ -64,10 +64,9 @@ final class ServiceProjection implements Projection<ServiceSnapshot> {
             return Optional.of(ServiceNote.read(member.data(), member.joined()));
         } catch (IllegalArgumentException e) {
             log.warn(
-                    "Skipped an entry of '{}' in {}, created at revision {}, which is no instance: {}",
+                    "Skipped an entry of '{}' in {}, which is not a service instance: {}",
                     member.owner(),
                     group,
-                    member.joined(),
                     e.getMessage());
             return Optional.empty();
         }

@@ -80,12 +80,12 @@ public final class LastGoodFile {
             return Optional.empty();
         }
         if (bytes.length < CHECKSUM_BYTES) {
-            throw refused("it is torn: it has only " + bytes.length + " bytes");
+            throw refused("it is incomplete: it has only " + bytes.length + " bytes");
         }
         byte[] body = Arrays.copyOf(bytes, bytes.length - CHECKSUM_BYTES);
         byte[] checksum = Arrays.copyOfRange(bytes, body.length, bytes.length);
         if (!MessageDigest.isEqual(checksum, checksumOf(body))) {
-            throw refused("its checksum does not match: it is torn, or was changed");
+            throw refused("its checksum does not match: it is incomplete, or was changed");
         }
         return Optional.of(parse(body));
     }

@@ -92,7 +92,7 @@ final class Execution {
 
     private void retryLater(Throwable cause) {
         Duration delay = delays.next();
-        log.warn("Scheduled job '{}' failed in its run of {}, and tries again in {}", job.name(), dueAt, delay, cause);
+        log.warn("Scheduled job '{}' failed in its run of {}, and retries in {}", job.name(), dueAt, delay, cause);
         retriesLeft--;
         retriedFailure = cause;
         timer.set(delay, () -> {

@@ -1,5 +1,6 @@
 package io.quorate.job;
 
+import io.quorate.internal.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -18,12 +19,13 @@ record FixedInterval(Duration interval) implements Schedule {
     /** Checks the range. */
     FixedInterval {
         if (interval.compareTo(SHORTEST) < 0 || interval.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException("the interval of a schedule must be between " + SHORTEST + " and "
-                    + LONGEST + ", but is " + interval);
+            throw new IllegalArgumentException(
+                    "the interval of a schedule must be between " + Durations.format(SHORTEST) + " and "
+                            + Durations.format(LONGEST) + ", but is " + Durations.format(interval));
         }
         if (interval.toNanosPart() % 1_000_000 != 0) {
-            throw new IllegalArgumentException(
-                    "the interval of a schedule must be whole milliseconds, but is " + interval);
+            throw new IllegalArgumentException("the interval of a schedule must be whole milliseconds, but has "
+                    + interval.toNanosPart() % 1_000_000 + " ns more than " + Durations.format(interval));
         }
     }
 

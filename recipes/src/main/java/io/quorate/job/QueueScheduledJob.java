@@ -157,7 +157,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     @Override
     public JobSnapshot view() throws InterruptedException {
-        return job.context().await("the state of " + this, job.entry()::view);
+        return job.context().await("reading the state of " + this, job.entry()::view);
     }
 
     @Override
@@ -181,7 +181,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     @Override
     public void pause(String reason) throws InterruptedException {
-        change(pausing(reason, job.now()), "the pause of " + this);
+        change(pausing(reason, job.now()), "pausing " + this);
     }
 
     @Override
@@ -196,7 +196,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     @Override
     public void resume() throws InterruptedException {
-        change(resuming(job.now()), "the end of the pause of " + this);
+        change(resuming(job.now()), "resuming " + this);
     }
 
     @Override
@@ -224,7 +224,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
         job.context()
                 .awaitChange(
                         subject,
-                        "look at the job before you repeat it",
+                        "check the job's state before retrying",
                         () -> job.entry().change(change));
     }
 

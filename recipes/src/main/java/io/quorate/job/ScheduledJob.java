@@ -10,6 +10,7 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
+import io.quorate.internal.Durations;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.LeaseTask;
@@ -243,8 +244,8 @@ public interface ScheduledJob extends RecipeHandle {
          */
         public Builder tolerance(Duration tolerance) {
             if (requireNonNull(tolerance, "tolerance").isNegative() || tolerance.compareTo(MAX_TOLERANCE) > 0) {
-                throw new IllegalArgumentException(
-                        "the tolerance must be 0 to " + MAX_TOLERANCE.toDays() + " days, but is " + tolerance);
+                throw new IllegalArgumentException("the tolerance must be 0 to " + MAX_TOLERANCE.toDays()
+                        + " days, but is " + Durations.format(tolerance));
             }
             this.tolerance = tolerance;
             return this;
@@ -273,7 +274,8 @@ public interface ScheduledJob extends RecipeHandle {
                         "the number of retries must be 0 to " + MAX_RETRIES + ", but is " + count);
             }
             if (requireNonNull(firstDelay, "firstDelay").isNegative() || firstDelay.isZero()) {
-                throw new IllegalArgumentException("the retry delay must be positive, but is " + firstDelay);
+                throw new IllegalArgumentException(
+                        "the retry delay must be positive, but is " + Durations.format(firstDelay));
             }
             this.retries = count;
             this.retryDelay = firstDelay;
@@ -289,7 +291,8 @@ public interface ScheduledJob extends RecipeHandle {
          */
         public Builder closeTimeout(Duration timeout) {
             if (requireNonNull(timeout, "timeout").isNegative()) {
-                throw new IllegalArgumentException("the close timeout must not be negative, but is " + timeout);
+                throw new IllegalArgumentException(
+                        "the close timeout must not be negative, but is " + Durations.format(timeout));
             }
             this.closeTimeout = timeout;
             return this;

@@ -75,15 +75,16 @@ final class Candidacy {
      */
     Candidacy(
             RecipeContext context,
+            String kind,
             String name,
             Key queue,
             CandidateSettings settings,
             Executor serialExecutor,
             Listener listener) {
         this.context = context;
-        this.what = "the leadership of '" + name + "'";
+        this.what = kind + " '" + name + "'";
         WaitQueue.Builder builder = WaitQueue.builder(name, queue)
-                .description(what)
+                .description("the leadership of '" + name + "'")
                 .label(LABEL)
                 .suspensionPolicy(settings.suspensionPolicy());
         settings.address().ifPresent(text -> builder.field(TicketNote.ADDRESS, text));
@@ -170,17 +171,17 @@ final class Candidacy {
         if (isFinal(failure)) {
             current = null;
             log.error(
-                    "The candidacy for {} failed for good: {}; remove the cause and create another",
+                    "The {} has stopped and will not retry: {}; fix the cause, then create it again or restart",
                     what,
                     failure.getMessage());
-            log.debug("The candidacy for {} failed for good", what, failure);
+            log.debug("The {} has stopped", what, failure);
             observation.failed(failure);
             listener.failed(failure);
             return;
         }
         Duration delay = backoff.next();
-        log.warn("The candidacy for {} is repeated in {} ms: {}", what, delay.toMillis(), failure.getMessage());
-        log.debug("The candidacy for {} failed", what, failure);
+        log.warn("The {} retries in {}: {}", what, delay, failure.getMessage());
+        log.debug("The {} could not join its election", what, failure);
         observation.retrying(failure, delay);
         listener.retrying(failure);
         pause.set(delay, this::enter);

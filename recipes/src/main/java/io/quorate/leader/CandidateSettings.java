@@ -2,6 +2,7 @@ package io.quorate.leader;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.internal.Durations;
 import io.quorate.internal.Printable;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.recipe.Backoff;
@@ -40,11 +41,11 @@ record CandidateSettings(
         requireNonNull(first, "first");
         requireNonNull(longest, "longest");
         if (first.isNegative() || first.isZero()) {
-            throw new IllegalArgumentException("the retry delay must be positive, but is " + first);
+            throw new IllegalArgumentException("the retry delay must be positive, but is " + Durations.format(first));
         }
         if (longest.compareTo(first) < 0) {
-            throw new IllegalArgumentException(
-                    "the longest retry delay must be at least the first, " + first + ", but is " + longest);
+            throw new IllegalArgumentException("the longest retry delay must be at least the first, "
+                    + Durations.format(first) + ", but is " + Durations.format(longest));
         }
         return new CandidateSettings(address, suspensionPolicy, first, longest);
     }

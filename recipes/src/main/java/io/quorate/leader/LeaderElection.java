@@ -7,6 +7,7 @@ import io.quorate.ForAuthors;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.SessionClosedException;
+import io.quorate.internal.Durations;
 import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LeaseTask;
@@ -227,7 +228,8 @@ public interface LeaderElection extends Candidate {
 
         private static Duration notNegative(Duration value, String what) {
             if (requireNonNull(value, what).isNegative()) {
-                throw new IllegalArgumentException("the " + what + " must not be negative, but is " + value);
+                throw new IllegalArgumentException(
+                        "the " + what + " must not be negative, but is " + Durations.format(value));
             }
             return value;
         }

@@ -42,7 +42,7 @@ abstract class QueueCandidate extends Recipe implements Candidate, Candidacy.Lis
     QueueCandidate(RecipeContext context, String kind, String name, Key queue, CandidateSettings settings) {
         super(context, kind, name);
         context.ensureNotClosing();
-        this.candidacy = new Candidacy(context, name, queue, settings, serialExecutor(), this);
+        this.candidacy = new Candidacy(context, kind, name, queue, settings, serialExecutor(), this);
     }
 
     /** Gives up a term. Any thread may call it. */

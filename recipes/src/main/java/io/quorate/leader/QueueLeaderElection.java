@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.internal.UserCode;
 import io.quorate.lease.AsyncLeaseTask;
@@ -106,7 +107,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         Duration grace = chosen != null ? chosen : sessionTimeout.dividedBy(10);
         if (grace.compareTo(sessionTimeout.dividedBy(4)) >= 0) {
             throw new IllegalArgumentException("the stop grace must be less than a quarter of the session timeout, "
-                    + sessionTimeout + ", but is " + grace);
+                    + Durations.format(sessionTimeout) + ", but is " + Durations.format(grace));
         }
         return grace;
     }
@@ -229,11 +230,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     /** Stops waiting for a task that ignores the request to stop. Its guard and token keep it from doing harm. */
     private void abandon(Run run) {
         if (!run.isTaskOver) {
-            log.warn(
-                    "The task of {} did not end within {}; term {} ends all the same",
-                    this,
-                    closeTimeout,
-                    run.term.token());
+            log.warn("The task of {} did not end within {}; term {} ends anyway", this, closeTimeout, run.term.token());
             run.failure = new TimeoutExceededException(
                     "stopping the task of " + this + " in term " + run.term.token(),
                     closeTimeout,

@@ -445,7 +445,7 @@ final class Acquisition<T> {
 
     private String describeBlockers() {
         return heldHere
-                ? "another lease of this client is ahead; leases are not re-entrant, one shared asJavaLock() is"
+                ? "another lease of this client is ahead; leases are not re-entrant, so share one asJavaLock()"
                 : "others hold it or wait for it";
     }
 }

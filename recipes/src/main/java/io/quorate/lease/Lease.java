@@ -99,7 +99,7 @@ public interface Lease {
     /** Why a lease has ended. */
     public enum LossCause {
         /** The deadline up to which the ownership was proven passed without a renewal. */
-        DEADLINE_PASSED("no quorum confirmed the session in time"),
+        DEADLINE_PASSED("the backend did not confirm the session in time"),
         /** The connection was lost, and the lease had the policy {@link SuspensionPolicy#FAIL_FAST}. */
         CONNECTION_LOST("the connection to the backend was lost"),
         /** The backend ended the session. */

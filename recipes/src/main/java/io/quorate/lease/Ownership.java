@@ -9,6 +9,7 @@ import io.quorate.Guard;
 import io.quorate.OwnershipLostException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
+import io.quorate.internal.Durations;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.recipe.Failures;
@@ -159,7 +160,7 @@ final class Ownership implements TicketLease {
     /** Implements {@link Lease#ensureHeld(Duration)} for any lease. */
     static void ensureHeld(Lease lease, String description, Duration atLeast) {
         if (atLeast.isNegative()) {
-            throw new IllegalArgumentException("the time must not be negative, but is " + atLeast);
+            throw new IllegalArgumentException("the time must not be negative, but is " + Durations.format(atLeast));
         }
         lease.ensureHeld();
         Duration remaining = lease.remaining();

@@ -68,7 +68,7 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
             throw new TimeoutExceededException(
                     "acquiring " + spec.description(),
                     atMost,
-                    "there was no time to try; tryAcquire() does not queue up");
+                    "there was no time to try; use tryAcquire() to try without waiting");
         }
     }
 

@@ -618,10 +618,10 @@ final class QueueTracker {
                 // The names are enough to wait, and every client that may join the queue may read them.
                 if (!unreadable) {
                     log.warn(
-                            "{} holds tickets that this session must not read, so it checks every {} ms whether they have left; "
-                                    + "give all users of the queue the same rights",
+                            "{} holds tickets that this session must not read, so it checks every {}"
+                                    + " whether they have left; " + "give all users of the queue the same rights",
                             queue,
-                            POLL_INTERVAL.toMillis());
+                            POLL_INTERVAL);
                 }
                 unreadable = true;
                 listener.othersChanged();

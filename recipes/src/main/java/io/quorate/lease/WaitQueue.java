@@ -246,7 +246,7 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
         checkReason(reason);
         return context.awaitChange(
                 "asking the holders of " + spec.description() + " to release it",
-                "it does no harm to ask again",
+                "it is safe to ask again",
                 () -> revoke(reason));
     }
 

@@ -36,7 +36,7 @@ final class QueueLock extends WaitQueue implements DistributedLock {
         names.forEach(name -> queues.put(name, RecipeKeys.ofAnyName(context, ROOT, name)));
         if (queues.isEmpty() || new HashSet<>(queues.values()).size() != names.size()) {
             throw new IllegalArgumentException(
-                    printable("a multi-lock has different names, at least one, not " + names));
+                    printable("a multi-lock needs at least one name and no duplicates, but got " + names));
         }
         List<Key> keys = List.copyOf(queues.values());
         return WaitQueue.builder(String.join(" ", queues.keySet()), keys.get(0))

@@ -235,7 +235,7 @@ final class HeldTask extends ForwardingLease implements TaskLease {
 
     private CommitResult finish(List<Guard> guards, List<Op> changes) throws InterruptedException {
         return context.awaitChange(
-                "the end of " + description(),
+                "finishing " + description(),
                 "a consumer receives the task again if it did not happen",
                 () -> finishing(guards, changes));
     }

@@ -91,7 +91,7 @@ final class StoredTaskQueue implements TaskQueue {
 
     @Override
     public View view() throws InterruptedException {
-        return context.await("the tasks of " + this, store::view);
+        return context.await("listing the tasks of " + this, store::view);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.recipe;
 
 import io.quorate.ForAuthors;
+import io.quorate.internal.Durations;
 import java.time.Duration;
 
 /** Pauses that double up to a limit. Not safe for use by many threads. */
@@ -21,7 +22,7 @@ public final class Backoff {
     public Backoff(Duration first, Duration longest) {
         if (first.isNegative() || first.isZero() || longest.compareTo(first) < 0) {
             throw new IllegalArgumentException("the first pause must be positive and at most the longest, but they are "
-                    + first + " and " + longest);
+                    + Durations.format(first) + " and " + Durations.format(longest));
         }
         this.first = first;
         this.longest = longest;

@@ -6,6 +6,7 @@ import io.quorate.QuorateListener;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
+import io.quorate.internal.Durations;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
@@ -117,7 +118,8 @@ public interface RecipeContext extends RecipeHost {
                 timeout,
                 change,
                 () -> new OutcomeUnknownException(
-                        what + " was not confirmed within " + timeout + " and may have happened; " + advice,
+                        what + " was not confirmed within " + Durations.format(timeout) + " and may have happened; "
+                                + advice,
                         new TimeoutExceededException(what, timeout, "the backend did not answer")));
     }
 

@@ -73,9 +73,9 @@ public interface Backend extends AutoCloseable {
      *     only its own client can end a session
      */
     default CompletableFuture<Void> endSession(SessionId session) {
-        return CompletableFuture.failedFuture(
-                new UnsupportedOperationException(
-                        "this backend lets only its own client end a session: stop that process, or evict it from the queues in which it stands"));
+        return CompletableFuture.failedFuture(new UnsupportedOperationException(
+                "this backend lets only its own client end a session: stop that process, "
+                        + "or evict it from the locks and elections that it uses"));
     }
 
     /**

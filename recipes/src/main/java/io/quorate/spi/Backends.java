@@ -71,7 +71,7 @@ public final class Backends {
         }
         if (uri.startsWith("jdbc:")) {
             throw new IllegalArgumentException(
-                    "a backend URI is no JDBC URL; write postgresql://user@host:5432/database");
+                    "a backend URI is not a JDBC URL; write postgresql://user@host:5432/database");
         }
         try {
             // A scheme alone, as in embedded:, is no URI; with an empty query it is one.

@@ -8,6 +8,7 @@ import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.TooLargeException;
+import io.quorate.internal.Durations;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -85,8 +86,9 @@ public record Capabilities(
     public void check(SessionOptions options) {
         Duration timeout = options.timeout();
         if (timeout.compareTo(minSessionTimeout) < 0 || timeout.compareTo(maxSessionTimeout) > 0) {
-            throw new IllegalArgumentException("session timeout " + timeout
-                    + " is outside of what this backend grants: " + minSessionTimeout + " to " + maxSessionTimeout);
+            throw new IllegalArgumentException(
+                    "session timeout " + Durations.format(timeout) + " is outside of what this backend grants: "
+                            + Durations.format(minSessionTimeout) + " to " + Durations.format(maxSessionTimeout));
         }
     }
 }

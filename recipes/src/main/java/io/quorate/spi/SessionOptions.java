@@ -4,6 +4,7 @@ import static io.quorate.internal.Printable.printable;
 
 import io.quorate.ForAuthors;
 import io.quorate.Key;
+import io.quorate.internal.Durations;
 import io.quorate.internal.Printable;
 import java.time.Duration;
 
@@ -43,7 +44,8 @@ public final class SessionOptions {
                     "the owner name must not contain control characters or invisible ones: " + printable(ownerName));
         }
         if (timeout.isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException("the session timeout must be positive, but is " + timeout);
+            throw new IllegalArgumentException(
+                    "the session timeout must be positive, but is " + Durations.format(timeout));
         }
     }
 

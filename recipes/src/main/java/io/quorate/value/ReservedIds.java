@@ -4,6 +4,7 @@ import static io.quorate.internal.Printable.printable;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.TimeoutExceededException;
+import io.quorate.internal.Durations;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import java.util.ArrayDeque;
@@ -67,7 +68,7 @@ final class ReservedIds implements IdGenerator {
         } catch (TimeoutExceededException e) {
             throw new BackendUnavailableException(
                     what + " has no reserved id left, and the backend granted no more within "
-                            + context.operationTimeout() + "; try again later",
+                            + Durations.format(context.operationTimeout()) + "; try again later",
                     e);
         }
     }

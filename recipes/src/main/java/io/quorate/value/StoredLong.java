@@ -4,6 +4,7 @@ import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.TimeoutExceededException;
+import io.quorate.internal.Durations;
 import io.quorate.recipe.RecipeContext;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,7 +31,8 @@ final class StoredLong extends StoredValue<Long> implements DistributedAtomicLon
         } catch (TimeoutExceededException e) {
             if (additions.mayCount(addition)) {
                 throw new OutcomeUnknownException(
-                        "adding " + delta + " to " + this + " was not confirmed within " + context.operationTimeout()
+                        "adding " + delta + " to " + this + " was not confirmed within "
+                                + Durations.format(context.operationTimeout())
                                 + " and may have happened; read the number before you repeat it",
                         e);
             }

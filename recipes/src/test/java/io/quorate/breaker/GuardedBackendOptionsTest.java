@@ -40,7 +40,7 @@ final class GuardedBackendOptionsTest {
                                 .rollingWindow(WINDOW)
                                 .build()),
                 refused(
-                        "slowCallDurationThreshold must be between PT0.001S and PT5S",
+                        "slowCallDurationThreshold must be between 1 ms and 5 s",
                         config -> config.toBuilder()
                                 .minimumNumberOfCalls(1)
                                 .failureRateThreshold(50)
@@ -48,7 +48,7 @@ final class GuardedBackendOptionsTest {
                                 .rollingWindow(WINDOW)
                                 .build()),
                 refused(
-                        "rollingWindow must be between PT2S and PT5M",
+                        "rollingWindow must be between 2 s and 5 min",
                         config -> config.toBuilder()
                                 .minimumNumberOfCalls(1)
                                 .failureRateThreshold(50)
@@ -78,20 +78,20 @@ final class GuardedBackendOptionsTest {
                                 .describeInterval(SECOND)
                                 .build()),
                 refused(
-                        "describeInterval must be between PT0.01S and PT1H",
+                        "describeInterval must be between 10 ms and 1 h",
                         config -> config.toBuilder()
                                 .minimumServingMembers(0)
                                 .maximumConnections(1)
                                 .describeInterval(Duration.ZERO)
                                 .build()),
                 refused(
-                        "waitDurationInOpenState must be between PT0.001S and PT1S",
+                        "waitDurationInOpenState must be between 1 ms and 1 s",
                         config -> config.toBuilder()
                                 .waitDurationInOpenState(WINDOW)
                                 .maxWaitDurationInOpenState(SECOND)
                                 .build()),
                 refused(
-                        "maxWaitDurationInOpenState must be between PT0.001S and PT24H",
+                        "maxWaitDurationInOpenState must be between 1 ms and 1 day",
                         config -> config.toBuilder()
                                 .waitDurationInOpenState(SECOND)
                                 .maxWaitDurationInOpenState(Duration.ofDays(2))

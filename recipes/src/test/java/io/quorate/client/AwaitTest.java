@@ -21,7 +21,7 @@ final class AwaitTest {
                         future,
                         () -> new TimeoutExceededException("acquiring lock 'a'", Duration.ZERO, "others hold it")))
                 .isInstanceOf(TimeoutExceededException.class)
-                .hasMessage("acquiring lock 'a' did not succeed within PT0S: others hold it");
+                .hasMessage("acquiring lock 'a' did not succeed within 0 s: others hold it");
         assertThat(future).isCancelled();
     }
 

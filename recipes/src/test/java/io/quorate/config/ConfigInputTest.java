@@ -19,10 +19,10 @@ final class ConfigInputTest {
     void timeOutOfItsRangeIsRefusedByName() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> builder.fallbackDelay(ChronoUnit.FOREVER.getDuration()))
-                .withMessageStartingWith("fallbackDelay must be between PT0S and PT8760H");
+                .withMessageStartingWith("fallbackDelay must be between 0 s and 365 days");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> builder.fallbackDelay(Duration.ofNanos(-1)))
-                .withMessageStartingWith("fallbackDelay must be between PT0S and PT8760H");
+                .withMessageStartingWith("fallbackDelay must be between 0 s and 365 days");
         assertThatCode(() -> builder.fallbackDelay(Duration.ZERO)).doesNotThrowAnyException();
     }
 

@@ -125,7 +125,7 @@ final class CronScheduleTest {
 
     @Test
     void intervalAndTimeOutOfTheirRangeAreRefused() {
-        assertThatThrownBy(() -> Schedule.every(Duration.ofMillis(999))).hasMessageContaining("between PT1S");
+        assertThatThrownBy(() -> Schedule.every(Duration.ofMillis(999))).hasMessageContaining("between 1 s");
         assertThatThrownBy(() -> Schedule.every(Duration.ofSeconds(1, 1))).hasMessageContaining("whole milliseconds");
         assertThatThrownBy(() -> Schedule.daily(LocalTime.of(2, 0, 0, 1), BERLIN))
                 .hasMessageContaining("whole seconds");

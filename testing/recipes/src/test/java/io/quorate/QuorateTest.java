@@ -197,7 +197,7 @@ final class QuorateTest {
         assertThatThrownBy(() -> builder.operationTimeout(Duration.ZERO)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> builder.operationTimeout(Duration.ofSeconds(-1)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("PT-1S");
+                .hasMessageContaining("-1 s");
     }
 
     @Test

@@ -78,7 +78,7 @@ final class LockedTest {
             assertThat(quorate.lock("acme/" + id).tryAcquire()).isPresent();
 
             assertThatThrownBy(() -> orders.pay(new Order(id), Assertions::fail))
-                    .hasMessageContaining("PT0.05S")
+                    .hasMessageContaining("50 ms")
                     .isInstanceOfSatisfying(
                             LockBusyException.class,
                             busy -> assertThat(busy.lockName()).isEqualTo("acme/" + id));

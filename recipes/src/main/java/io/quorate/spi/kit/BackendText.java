@@ -44,7 +44,7 @@ public final class BackendText {
         try {
             return Durations.parse(text);
         } catch (DateTimeException | ArithmeticException e) {
-            throw new IllegalArgumentException(printable(what + " must be a duration such as 500ms, 5s or PT5S"));
+            throw new IllegalArgumentException(printable(what + " must be a duration such as 500ms, 5s or 2m"));
         }
     }
 

@@ -4,6 +4,8 @@ import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.ForAuthors;
+import io.quorate.internal.Durations;
+import java.time.Duration;
 
 /** Checks the range of a setting, for backends and recipes. */
 @ForAuthors
@@ -19,9 +21,13 @@ public final class Bounds {
      */
     public static <T extends Comparable<T>> T requireBetween(String what, T value, T min, T max) {
         if (requireNonNull(value, what).compareTo(min) < 0 || value.compareTo(max) > 0) {
-            throw new IllegalArgumentException(
-                    printable(what + " must be between " + min + " and " + max + ", but is " + value));
+            throw new IllegalArgumentException(printable(
+                    what + " must be between " + text(min) + " and " + text(max) + ", but is " + text(value)));
         }
         return value;
+    }
+
+    private static String text(Object value) {
+        return value instanceof Duration duration ? Durations.format(duration) : value.toString();
     }
 }

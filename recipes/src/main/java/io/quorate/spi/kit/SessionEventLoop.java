@@ -2,6 +2,7 @@ package io.quorate.spi.kit;
 
 import io.quorate.ForAuthors;
 import io.quorate.Subscription;
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Ticker;
@@ -76,7 +77,7 @@ public final class SessionEventLoop implements EventLoop {
     @Override
     public Subscription schedule(Runnable task, Duration delay) {
         if (delay.isNegative()) {
-            throw new IllegalArgumentException("the delay must not be negative, but is " + delay);
+            throw new IllegalArgumentException("the delay must not be negative, but is " + Durations.format(delay));
         }
         long nanos = Math.min(TimeUnit.NANOSECONDS.convert(delay), LONGEST_DELAY_NANOS);
         Timer timer = new Timer(task, ticker.nanos() + nanos);

@@ -101,7 +101,7 @@ final class ClientLifecycleTest {
 
         isInEventLoop = true;
 
-        assertThatThrownBy(() -> client.context().await("reading", read)).hasMessageContaining("would wait for itself");
+        assertThatThrownBy(() -> client.context().await("reading", read)).hasMessageContaining("would deadlock");
         client.close();
         assertThat(steps).isEmpty();
     }

@@ -26,9 +26,10 @@ final class LoggedLinesTest {
                                 + " maintenance",
                         "INFO Circuit breaker 'payments' is CLOSED now, and was OPEN; decided by CLUSTER",
                         "WARN Session N has expired: what it held is lost, and the next operation opens a new session",
-                        "WARN Lost lock 'orders' under token N: no quorum confirmed the session in time",
-                        "WARN Lost locks [ana, ben] under token N: no quorum confirmed the session in time",
-                        "WARN Lost the leadership of 'billing' under token N: no quorum confirmed the session in time");
+                        "WARN Lost lock 'orders' under token N: the backend did not confirm the session in time",
+                        "WARN Lost locks [ana, ben] under token N: the backend did not confirm the session in time",
+                        "WARN Lost the leadership of 'billing' under token N:"
+                                + " the backend did not confirm the session in time");
     }
 
     /** Two instances with this URI do not share locks. */

@@ -74,7 +74,7 @@ final class UnconfirmedChangeTest {
         client.cut();
         assertThatThrownBy(change)
                 .isInstanceOf(OutcomeUnknownException.class)
-                .hasMessageContaining("was not confirmed within PT10S and may have happened");
+                .hasMessageContaining("was not confirmed within 10 s and may have happened");
         client.restore();
         ensemble.clock().advance(A_WHILE);
     }

@@ -188,7 +188,7 @@ final class VirtualEnsembleTest {
             assertThatThrownBy(() ->
                             ensemble.client("second").quorate().lock("report").acquire(Duration.ofSeconds(40)))
                     .isInstanceOf(TimeoutExceededException.class)
-                    .hasMessageContaining("PT40S");
+                    .hasMessageContaining("40 s");
 
             assertThat(ensemble.clock().elapsed().minus(before)).isEqualTo(Duration.ofSeconds(40));
             assertThat(held.isHeld()).isTrue();

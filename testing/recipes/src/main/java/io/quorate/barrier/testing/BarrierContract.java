@@ -430,7 +430,7 @@ public abstract class BarrierContract extends RecipeContract {
         for (DistributedBarrier barrier : List.of(connected, neverConnected)) {
             assertThatThrownBy(() -> barrier.enter(SHORT))
                     .isInstanceOfAny(TimeoutExceededException.class, OutcomeUnknownException.class)
-                    .hasMessageContaining("PT0.1S");
+                    .hasMessageContaining("100 ms");
         }
 
         fixture().startService();

@@ -206,7 +206,7 @@ public abstract class LatchContract extends RecipeContract {
 
         assertThatThrownBy(() -> latch.await(Duration.ofMillis(100)))
                 .isInstanceOf(TimeoutExceededException.class)
-                .hasMessageContaining("PT0.1S");
+                .hasMessageContaining("100 ms");
         latch.countDown("part-2");
         latch.countDown("part-3");
         latch.await(Duration.ofSeconds(10));

@@ -71,7 +71,7 @@ abstract class ConfigFileContract extends ConfigRolloutContract {
         Files.write(file, Arrays.copyOf(whole, whole.length - 7));
         assertThat(refusalOf(file, NAME)).contains("checksum").contains("Delete the file");
         Files.write(file, new byte[5]);
-        assertThat(refusalOf(file, NAME)).contains("torn");
+        assertThat(refusalOf(file, NAME)).contains("incomplete");
         byte[] altered = whole.clone();
         altered[whole.length / 2] ^= 1;
         Files.write(file, altered);

@@ -499,7 +499,7 @@ public abstract class GroupContract extends RecipeContract {
 
         assertThatThrownBy(() -> group.await(snapshot -> snapshot.size() == 1, Duration.ofMillis(30)))
                 .isInstanceOf(TimeoutExceededException.class)
-                .hasMessageContaining("PT0.03S")
+                .hasMessageContaining("30 ms")
                 .hasMessageContaining("condition");
         open("a").joinGroup(NAME, Bytes.EMPTY);
         assertThat(group.await(snapshot -> snapshot.size() == 1, Duration.ofSeconds(10))
