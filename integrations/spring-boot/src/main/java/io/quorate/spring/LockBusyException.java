@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import io.quorate.QuorateException;
+import io.quorate.internal.Durations;
 import java.time.Duration;
 
 /** A {@link Locked} method did not run, because other callers held its lock for the whole wait time. */
@@ -15,7 +16,8 @@ public final class LockBusyException extends QuorateException {
     public LockBusyException(String lockName, Duration waited) {
         super(
                 Outcome.DID_NOT_HAPPEN,
-                "lock '" + lockName + "' was not free within " + waited + "; try again later, or raise the waitTime",
+                "lock '" + lockName + "' was not free within " + Durations.format(waited)
+                        + "; try again later, or raise the waitTime",
                 null);
         this.lockName = lockName;
     }
