@@ -3,6 +3,7 @@ package io.quorate.embedded;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.internal.Printable;
+import io.quorate.spi.kit.BackendText;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -21,7 +22,8 @@ public record BackupSchedule(Path directory, Duration interval, int keep) {
     public BackupSchedule {
         requireNonNull(directory, "directory");
         if (interval.compareTo(Duration.ofSeconds(1)) < 0 || interval.compareTo(Duration.ofDays(30)) > 0) {
-            throw new IllegalArgumentException("the interval of backups must be 1 second to 30 days, not " + interval);
+            throw new IllegalArgumentException(
+                    "the interval of backups must be 1 second to 30 days, not " + BackendText.format(interval));
         }
         if (keep < 1 || keep > MAX_KEPT) {
             throw new IllegalArgumentException("a member keeps 1 to " + MAX_KEPT + " backups, not " + keep);

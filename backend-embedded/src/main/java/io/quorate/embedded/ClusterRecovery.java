@@ -76,7 +76,8 @@ public final class ClusterRecovery implements AutoCloseable {
     /** Opens a directory as {@link #open(Path)} does, with the clock from which tokens continue. */
     public static ClusterRecovery open(Path directory, InstantSource clock) {
         if (!Files.isDirectory(directory)) {
-            throw new IllegalArgumentException(printable(directory + " is no directory; name that of a member"));
+            throw new IllegalArgumentException(
+                    printable(directory + " is not a directory; name the directory of a member"));
         }
         try {
             return new ClusterRecovery(directory, Survivor.open(new DirectoryDisks(directory), clock::millis), clock);

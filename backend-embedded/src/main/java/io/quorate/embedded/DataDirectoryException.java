@@ -94,7 +94,7 @@ public final class DataDirectoryException extends QuorateException {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof AccessDeniedException denied) {
                 return "this process may not read or write " + denied.getFile()
-                        + "; give its user the right to, or choose another directory";
+                        + "; give its user the permission, or choose another directory";
             }
             if (cause instanceof FileAlreadyExistsException || cause instanceof NotDirectoryException) {
                 return ((FileSystemException) cause).getFile() + " is not a directory; choose another one";

@@ -108,7 +108,7 @@ public final class EmbeddedBackendProvider implements BackendProvider {
         try {
             return Path.of(path);
         } catch (InvalidPathException e) {
-            throw refused("the directory is no path (" + e.getReason() + ")");
+            throw refused("the directory is not a valid path (" + e.getReason() + ")");
         }
     }
 

@@ -17,6 +17,7 @@ import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.embedded.zookeeper.PortServer;
 import io.quorate.spi.Backend;
+import io.quorate.spi.kit.BackendText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -140,7 +141,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     public EmbeddedEnsemble start() {
         begin();
         try {
-            host.awaitStarted(() -> "no leader was established within " + config.startTimeout() + " among " + status()
+            host.awaitStarted(() -> "no leader was established within " + BackendText.format(config.startTimeout())
+                    + " among " + status()
                     + "; the ensemble is closed. Look at what its members logged, then create another one");
             return this;
         } catch (QuorateException e) {

@@ -16,6 +16,7 @@ import io.quorate.embedded.zookeeper.PortSettings;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
+import io.quorate.spi.kit.BackendText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -186,8 +187,9 @@ public final class EnsembleMember implements AutoCloseable {
             begin();
             // While the directory is being recovered there is nothing else to do.
             WarmUp.run();
-            host.awaitStarted(() -> "the directory was not recovered within " + config.startTimeout() + ": " + status()
-                    + "; the member is closed. Look at its disk, then create another one");
+            host.awaitStarted(
+                    () -> "the directory was not recovered within " + BackendText.format(config.startTimeout()) + ": "
+                            + status() + "; the member is closed. Look at its disk, then create another one");
             return this;
         } catch (RuntimeException | Error e) {
             // The JVM throws an error if it cannot start a thread. The member must then release all that it has opened.
@@ -512,7 +514,7 @@ public final class EnsembleMember implements AutoCloseable {
         changes.await(
                 addObserverAsync(id, address),
                 timeout,
-                "observer " + id + " is not recorded yet: look whether there is a quorum");
+                "observer " + id + " is not recorded yet: check that a majority of the members runs");
     }
 
     /**
@@ -558,7 +560,9 @@ public final class EnsembleMember implements AutoCloseable {
      */
     public void removeMember(int id, Duration timeout) throws InterruptedException {
         changes.await(
-                removeMemberAsync(id), timeout, "member " + id + " is not removed yet: look whether there is a quorum");
+                removeMemberAsync(id),
+                timeout,
+                "member " + id + " is not removed yet: check that a majority of the members runs");
     }
 
     /** Returns the id of the member that leads as far as this one knows, 0 if none. */

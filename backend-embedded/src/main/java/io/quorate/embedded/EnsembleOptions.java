@@ -3,6 +3,7 @@ package io.quorate.embedded;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.spi.kit.BackendText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,9 +44,11 @@ public final class EnsembleOptions {
         check(
                 electionTimeout.compareTo(Duration.ofMillis(50)) >= 0
                         && electionTimeout.compareTo(Duration.ofSeconds(30)) <= 0,
-                "electionTimeout must be 50 ms to 30 s, not " + electionTimeout);
-        check(isInRange(connectionTimeout), "connectionTimeout must be 1 ms to 1 day, not " + connectionTimeout);
-        check(isInRange(startTimeout), "startTimeout must be 1 ms to 1 day, not " + startTimeout);
+                "electionTimeout must be 50 ms to 30 s, not " + BackendText.format(electionTimeout));
+        check(
+                isInRange(connectionTimeout),
+                "connectionTimeout must be 1 ms to 1 day, not " + BackendText.format(connectionTimeout));
+        check(isInRange(startTimeout), "startTimeout must be 1 ms to 1 day, not " + BackendText.format(startTimeout));
         check(snapshotRecords > 0, "snapshotRecords must be positive, not " + snapshotRecords);
         check(snapshotBytes > 0, "snapshotBytes must be positive, not " + snapshotBytes);
     }
@@ -119,7 +122,7 @@ public final class EnsembleOptions {
     }
 
     static String whatIsEven(int members) {
-        return "an ensemble of " + members + " members bears the loss of " + (members - 1) / 2
+        return "an ensemble of " + members + " members tolerates the loss of " + (members - 1) / 2
                 + ", no more than one of " + (members - 1) + " does: choose an odd number";
     }
 

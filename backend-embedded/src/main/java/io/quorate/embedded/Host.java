@@ -22,6 +22,7 @@ import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.embedded.zookeeper.ServedEnsemble;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.BackendText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -356,7 +357,8 @@ final class Host implements ServedEnsemble {
                 throw cause;
             }
             throw new IllegalStateException(
-                    loop + " did not answer within " + LOOP_LIMIT + ": something holds it up; a thread dump shows what",
+                    loop + " did not answer within " + BackendText.format(LOOP_LIMIT)
+                            + ": it is blocked; take a thread dump to find the cause",
                     e);
         }
     }
@@ -477,7 +479,7 @@ final class Host implements ServedEnsemble {
             while (!onLoop(() -> slot.member().map(Member::isReleased).orElse(true))) {
                 if (System.nanoTime() - limit > 0) {
                     throw new IllegalStateException("member " + slot.id() + " has not released its storage within "
-                            + options.startTimeout() + "; look at its disk, then call again");
+                            + BackendText.format(options.startTimeout()) + "; look at its disk, then call again");
                 }
                 LockSupport.parkNanos(this, RELEASE_POLL_NANOS);
                 interrupted |= Thread.interrupted();

@@ -43,7 +43,7 @@ final class MemberManagement {
             try {
                 server.unregisterMBean(name);
             } catch (InstanceNotFoundException e) {
-                log.debug("{} is registered no more", name);
+                log.debug("{} is unregistered from JMX", name);
             } catch (JMException e) {
                 log.warn("{} could not be unregistered", name, e);
             }

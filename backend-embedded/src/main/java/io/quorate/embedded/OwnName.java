@@ -3,6 +3,7 @@ package io.quorate.embedded;
 import io.quorate.BackendUnavailableException;
 import io.quorate.embedded.transport.PeerAddress;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.kit.BackendText;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -34,7 +35,8 @@ final class OwnName {
             }
             if (nanos.getAsLong() - begun > config.startTimeout().toNanos()) {
                 throw new BackendUnavailableException(
-                        "member " + config.id() + " cannot listen on " + own + ": after " + config.startTimeout()
+                        "member " + config.id() + " cannot listen on " + own + ": after "
+                                + BackendText.format(config.startTimeout())
                                 + ", the host name is unknown or leads to another machine."
                                 + " Correct the addresses or bind."
                                 + " In Kubernetes, the headless service needs publishNotReadyAddresses",

@@ -91,7 +91,7 @@ final class ScheduledBackups {
         } catch (IOException e) {
             throw new BackendUnavailableException(
                     "member " + member + " cannot write backups to " + schedule.directory() + ": " + e
-                            + "; give its user the right to, or configure another directory",
+                            + "; give its user the permission, or configure another directory",
                     e);
         }
         Thread started = new Thread(this::run, "quorate-member-" + member + "-backups");

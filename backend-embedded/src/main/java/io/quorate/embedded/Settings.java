@@ -143,9 +143,7 @@ final class Settings {
                 names(key -> !KEYS.contains(key) && !key.startsWith(MEMBER) && !key.startsWith(PRINCIPAL));
         if (!unknown.isEmpty()) {
             throw refusedAsAWhole(
-                    "has keys that mean nothing: " + unknown
-                            + "; correct or remove them. Those that mean something are " + KEYS,
-                    null);
+                    "has unknown keys: " + unknown + "; correct or remove them. The known keys are " + KEYS, null);
         }
         return this;
     }
@@ -154,7 +152,7 @@ final class Settings {
     void checkAllTaken() {
         if (!values.isEmpty()) {
             throw refusedAsAWhole(
-                    "has keys that mean nothing together with the others: " + names(key -> true) + "; remove them",
+                    "has keys that have no effect together with the others: " + names(key -> true) + "; remove them",
                     null);
         }
     }
@@ -227,7 +225,7 @@ final class Settings {
                 check.accept(time);
                 return time;
             } catch (DateTimeException | ArithmeticException e) {
-                throw refused(key, "must be a time such as 1s, 0.5s or 2m, not \"" + value + "\"");
+                throw refused(key, "must be a duration such as 1s, 0.5s or 2m, not \"" + value + "\"");
             } catch (IllegalArgumentException e) {
                 throw refused(key, "is out of range, \"" + value + "\": " + e.getMessage());
             }

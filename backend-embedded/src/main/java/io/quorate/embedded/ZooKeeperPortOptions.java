@@ -7,6 +7,7 @@ import io.quorate.Incubating;
 import io.quorate.embedded.member.RemovalDelays;
 import io.quorate.embedded.zookeeper.PortAccess;
 import io.quorate.embedded.zookeeper.PortSettings;
+import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -80,7 +81,9 @@ public final class ZooKeeperPortOptions {
     }
 
     private static Duration checkDelay(String option, Duration delay) {
-        check(!delay.isNegative() && delay.compareTo(MAX_DELAY) <= 0, option + " must be 0 to 1 day, not " + delay);
+        check(
+                !delay.isNegative() && delay.compareTo(MAX_DELAY) <= 0,
+                option + " must be 0 to 1 day, not " + BackendText.format(delay));
         return delay;
     }
 

@@ -197,8 +197,8 @@ final class ClusterRecoveryTest {
     @Test
     void unusableDirectoryOrClockIsRefused() throws Exception {
         Path data = directory.resolve("data");
-        assertThatThrownBy(() -> recover(data)).hasMessageContaining("no directory");
-        assertThatThrownBy(() -> recover(directory)).hasMessageContaining("no data directory");
+        assertThatThrownBy(() -> recover(data)).hasMessageContaining("not a directory");
+        assertThatThrownBy(() -> recover(directory)).hasMessageContaining("not a data directory");
         assertThat(directory).isEmptyDirectory();
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.durable(data, 1).start()) {
             token(ensemble.backend());

@@ -257,13 +257,13 @@ final class DiskFaultTest {
             int follower = ensemble.follower();
             long reserve = DurableEnsemble.SMALL.reserveBytes();
             ensemble.disk(follower).setUsable(reserve / 8 - 1);
-            awaitLooking(ensemble, follower, "stands aside");
+            awaitLooking(ensemble, follower, "is suspended");
             long applied = ensemble.status(follower).applied();
             ensemble.write("a", "2");
             assertThat(ensemble.read("a")).contains("2");
             ensemble.disk(follower).setUsable(reserve / 4 - 1);
             ensemble.writeMany(30, 1_000);
-            awaitLooking(ensemble, follower, "stands aside");
+            awaitLooking(ensemble, follower, "is suspended");
             assertThat(ensemble.status(follower).applied())
                     .as("not before there is twice as much")
                     .isEqualTo(applied);
@@ -282,14 +282,14 @@ final class DiskFaultTest {
             int aside = ensemble.follower();
             int other = 6 - leader - aside;
             ensemble.disk(aside).setUsable(0);
-            awaitLooking(ensemble, aside, "stands aside");
+            awaitLooking(ensemble, aside, "is suspended");
             ensemble.write("b", "2");
             ensemble.stop(other);
             ensemble.eventually(() -> isRefused(ensemble), "two members, one of them without room, take no writes");
             assertThat(ensemble.read("b")).as("reads continue").contains("2");
             ensemble.start(other);
             ensemble.eventually(() -> isWritten(ensemble, "a", "3"), "writes are taken again");
-            awaitLooking(ensemble, aside, "stands aside");
+            awaitLooking(ensemble, aside, "is suspended");
             ensemble.disk(aside).healAll();
             ensemble.commonDigest();
         }
@@ -304,8 +304,8 @@ final class DiskFaultTest {
             int largest = leader == 5 ? 4 : 5;
             ensemble.disk(leader).setUsable(0);
             ensemble.disk(largest).setUsable(0);
-            awaitLooking(ensemble, leader, "stands aside");
-            awaitLooking(ensemble, largest, "stands aside");
+            awaitLooking(ensemble, leader, "is suspended");
+            awaitLooking(ensemble, largest, "is suspended");
             ensemble.eventually(() -> isWritten(ensemble, "a", "2"), "the others take writes");
             ensemble.disk(leader).healAll();
             ensemble.disk(largest).healAll();

@@ -92,7 +92,7 @@ final class EmbeddedUriTest {
         "embedded:?members=x, number from 1 to 7",
         "embedded:?members=0, number from 1 to 7",
         "embedded:?members=99999999999, number from 1 to 7",
-        "embedded:/data%00, no path",
+        "embedded:/data%00, not a valid path",
         "embedded:/data%FF, not UTF-8",
         "embedded:/data&members=3, follows a '?'",
         "embedded:/data/members=3, follows a '?'",

@@ -404,8 +404,8 @@ class EnsembleMemberTest {
     @Test
     void evenNumberOfMembersIsNoGain() {
         assertThat(EnsembleOptions.whatIsEven(4))
-                .isEqualTo(
-                        "an ensemble of 4 members bears the loss of 1, no more than one of 3 does: choose an odd number");
+                .isEqualTo("an ensemble of 4 members tolerates the loss of 1, no more than one of 3 does:"
+                        + " choose an odd number");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +28,7 @@ final class EnsembleOptionsTest {
     void electionTimeoutOutsideOfItsRangeIsRefused(Duration timeout) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> config.toBuilder().electionTimeout(timeout).build())
-                .withMessage("electionTimeout must be 50 ms to 30 s, not " + timeout);
+                .withMessage("electionTimeout must be 50 ms to 30 s, not " + BackendText.format(timeout));
     }
 
     @ParameterizedTest
@@ -35,10 +36,10 @@ final class EnsembleOptionsTest {
     void otherTimesOutsideOfTheirRangeAreRefused(Duration timeout) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> config.toBuilder().connectionTimeout(timeout).build())
-                .withMessage("connectionTimeout must be 1 ms to 1 day, not " + timeout);
+                .withMessage("connectionTimeout must be 1 ms to 1 day, not " + BackendText.format(timeout));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> config.toBuilder().startTimeout(timeout).build())
-                .withMessage("startTimeout must be 1 ms to 1 day, not " + timeout);
+                .withMessage("startTimeout must be 1 ms to 1 day, not " + BackendText.format(timeout));
     }
 
     @Test

@@ -173,7 +173,7 @@ class MemberOptionsTest {
     void wrongLinesAreNamed() {
         assertRefused(COMPLETE + "colour = red\n", "colour");
         assertRefused(COMPLETE.replace("cluster = orders\n", ""), "cluster is missing");
-        assertRefused(COMPLETE.replace("cluster =", "clustre ="), "mean nothing: [clustre]");
+        assertRefused(COMPLETE.replace("cluster =", "clustre ="), "unknown keys: [clustre]");
         assertRefused(COMPLETE.replace("orders", "or ders"), "cluster must be");
         assertRefused(
                 COMPLETE.replace("member = 2", "member = 4"),
@@ -184,7 +184,7 @@ class MemberOptionsTest {
         assertRefused(COMPLETE.replace("one.example:7101", "one.example:70000"), "70000");
         assertRefused(COMPLETE.replace("one.example", "two.example"), "same address");
         assertRefused(COMPLETE + "bootstrap = yes\n", "bootstrap must be true or false");
-        assertRefused(COMPLETE + "election.timeout = 1\n", "election.timeout must be a time such as");
+        assertRefused(COMPLETE + "election.timeout = 1\n", "election.timeout must be a duration such as");
         assertRefused(COMPLETE + "election.timeout = 1ms\n", "election.timeout");
         assertRefused(COMPLETE.replace("key.file = secret\n", ""), "either key.file or tls.certificate");
         assertRefused(COMPLETE + "tls.certificate = c.pem\n", "either key.file or tls.certificate");
@@ -220,7 +220,7 @@ class MemberOptionsTest {
         assertRefused(COMPLETE + "zookeeper.port = 0.0.0.0:2181\n", "\"0.0.0.0:2181\"", "need zookeeper.tls.address");
         assertRefused(COMPLETE + "snapshot.bytes = -1\n", "snapshot.bytes must be a number", "\"-1\"");
         assertRefused(COMPLETE + "snapshot.bytes = many\n", "snapshot.bytes must be a number", "\"many\"");
-        assertRefused(COMPLETE + "start.timeout = 1e9s\n", "start.timeout must be a time", "\"1e9s\"");
+        assertRefused(COMPLETE + "start.timeout = 1e9s\n", "start.timeout must be a duration", "\"1e9s\"");
         assertRefused(COMPLETE + "start.timeout = 0s\n", "start.timeout is out of range", "\"0s\"", "1 ms to 1 day");
         assertRefused(COMPLETE + "election.timeout = 1ms\n", "election.timeout is out of range", "\"1ms\"");
         assertRefused(COMPLETE + "election.timeout = 1h\n", "election.timeout is out of range", "50 ms to 30 s");

@@ -10,6 +10,7 @@ import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.spi.Generation;
 import io.quorate.spi.Session;
+import io.quorate.spi.kit.BackendText;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -100,7 +101,8 @@ public final class PostgresFence {
      */
     public PostgresFence withIdleTimeout(Duration timeout) {
         if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(Duration.ofDays(1)) > 0) {
-            throw new IllegalArgumentException("the idle timeout must be between 1 ms and 1 day, but is " + timeout);
+            throw new IllegalArgumentException(
+                    "the idle timeout must be between 1 ms and 1 day, but is " + BackendText.format(timeout));
         }
         return new PostgresFence(client, timeout);
     }

@@ -202,7 +202,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
             }
             if (!failedWith.equals(SqlFailures.stateOf(e))) {
                 failedWith = SqlFailures.stateOf(e);
-                log.warn("Session {} repeats a request that PostgreSQL refused: {}", id, SqlFailures.describe(e));
+                log.warn("Session {} retries a request that PostgreSQL refused: {}", id, SqlFailures.describe(e));
             }
             Exchange renewal = new Exchange(
                     exchange.number(), exchange.seenRevision(), Set.of(), Set.of(), List.of(), List.of(), false);

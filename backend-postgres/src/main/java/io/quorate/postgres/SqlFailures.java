@@ -51,7 +51,7 @@ final class SqlFailures {
         return switch (state) {
             case "42501" ->
                 new AccessDeniedException(
-                        "PostgreSQL refused a right: " + text
+                        "PostgreSQL denied a privilege: " + text
                                 + "; let the owner of the schema run: GRANT USAGE ON SCHEMA " + schema
                                 + " TO <role>; GRANT EXECUTE ON ALL ROUTINES IN SCHEMA " + schema + " TO <role>",
                         null);
@@ -68,7 +68,7 @@ final class SqlFailures {
                         Reason.UNREACHABLE,
                         "the data source leads to " + failure.getMessage()
                                 + "; this backend needs PostgreSQL and its JDBC driver");
-            default -> unavailable(Reason.UNREACHABLE, "PostgreSQL did not serve: " + text);
+            default -> unavailable(Reason.UNREACHABLE, "PostgreSQL is unavailable: " + text);
         };
     }
 

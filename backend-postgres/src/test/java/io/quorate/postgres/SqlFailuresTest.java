@@ -20,8 +20,8 @@ final class SqlFailuresTest {
     @ParameterizedTest
     @CsvSource({
         "28P01, check the user, true",
-        "08004, did not serve, false",
-        "57P01, did not serve, false",
+        "08004, is unavailable, false",
+        "57P01, is unavailable, false",
         "42501, ON SCHEMA s TO, true",
         "25006, connect to the primary, true",
         "53100, is full, true",

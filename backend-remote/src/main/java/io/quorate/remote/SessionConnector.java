@@ -250,7 +250,7 @@ final class SessionConnector implements Watcher {
                 // Another session may have created some of them first, so read them again.
                 send();
             } else {
-                fail(Replies.failure(outcome, "creating the nodes of the adapter"));
+                fail(Replies.failure(outcome, "creating the nodes below /quorate"));
             }
         }
 
@@ -294,15 +294,15 @@ final class SessionConnector implements Watcher {
 
     private void timedOut() {
         fail(new BackendUnavailableException(
-                "no session within " + config.connectionTimeout() + ": none of " + config.connectString()
-                        + " accepted one; check that the servers run and have a quorum",
+                "no session within " + BackendText.format(config.connectionTimeout()) + ": none of "
+                        + config.connectString() + " accepted one; check that the servers run and have a quorum",
                 null));
     }
 
     private void abandoned() {
         ZooKeeperSession opened = session;
         if (opened == null) {
-            fail(new BackendUnavailableException("the opening was abandoned", null));
+            fail(new BackendUnavailableException("the attempt to connect was cancelled", null));
         } else {
             opened.startClosing();
         }

@@ -107,7 +107,7 @@ final class TicketRemoval extends PendingOperation {
             context.watches().afterRead(queue == null ? Set.of(path) : Set.of(path, queue), () -> result.settle(null));
             return;
         }
-        log.warn("ZooKeeper answers {} to the removal of {}; the removal is repeated", code, path);
+        log.warn("ZooKeeper answers {} to the removal of {}; the client retries it", code, path);
         decisive = false;
         context.eventLoop().schedule(this::retry, PAUSE);
     }

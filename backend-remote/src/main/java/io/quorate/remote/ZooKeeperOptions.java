@@ -299,7 +299,7 @@ public final class ZooKeeperOptions {
 
     private static void requirePositive(String name, Duration duration) {
         if (duration.isNegative() || duration.isZero()) {
-            throw new IllegalArgumentException(name + " must be positive, but is " + duration);
+            throw new IllegalArgumentException(name + " must be positive, but is " + BackendText.format(duration));
         }
     }
 

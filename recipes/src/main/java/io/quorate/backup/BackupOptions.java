@@ -3,6 +3,7 @@ package io.quorate.backup;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.ForAuthors;
+import io.quorate.internal.Durations;
 import io.quorate.internal.Printable;
 import io.quorate.spi.Generation;
 import java.nio.file.Path;
@@ -182,7 +183,8 @@ public final class BackupOptions {
          */
         public Builder longestSessionTimeout(Duration value) {
             if (value.isNegative() || value.compareTo(Duration.ofDays(1)) > 0) {
-                throw new IllegalArgumentException("the longest session timeout must be 0 to 1 day, but is " + value);
+                throw new IllegalArgumentException(
+                        "the longest session timeout must be 0 to 1 day, but is " + Durations.format(value));
             }
             this.longestSessionTimeout = Optional.of(value);
             return this;

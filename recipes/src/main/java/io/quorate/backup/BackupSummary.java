@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * @param entriesByRoot the number of entries at and below each first segment, such as {@code config}; for the first 100
  *     segments
  * @param accessLists the number of entries with an access list of their own
- * @param omitted the number of nodes of other programs that are missing because their names are no keys
+ * @param omitted the number of nodes of other programs that are missing because their names are not valid keys
  */
 public record BackupSummary(
         String id,

@@ -29,7 +29,7 @@ public final class LogTool {
         CHECK,
         /** Prints the epochs, snapshots and records, up to the first damage. */
         DUMP,
-        /** Saves the provable part of the files under a new incarnation. Leaves intact files alone. */
+        /** Saves the intact part of the files under a new incarnation. Leaves intact files alone. */
         SALVAGE
     }
 

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the provable part of a damaged data directory: the snapshot and the following records that reach furthest.
+ * Saves the intact part of a damaged data directory: the snapshot and the following records that reach furthest.
  *
  * <p>It writes them again under a new incarnation, and keeps the old files under other names. The result may lack
  * acknowledged records, and is therefore marked as {@link VotingStatus#SALVAGED}.

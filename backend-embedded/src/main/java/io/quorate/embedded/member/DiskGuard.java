@@ -131,7 +131,7 @@ final class DiskGuard {
         StoreHealth health = store.health();
         if (aside && !member.isServing() && !health.full()) {
             return Optional.of("member " + member.id()
-                    + " stands aside, since it has almost no disk space left, and returns by itself: "
+                    + " is suspended, since it has almost no disk space left, and returns by itself: "
                     + health.space().advice());
         }
         return behind
@@ -165,7 +165,7 @@ final class DiskGuard {
         if (health.full() || (health.space().isExhausted() && compactingTicks == 0)) {
             aside = true;
             log.warn(
-                    "member {} stands aside, since others have more disk space: {}",
+                    "member {} is suspended, since others have more disk space: {}",
                     member.id(),
                     store.health().space().advice());
             member.reviewStandingAside();

@@ -96,7 +96,7 @@ final class DiskWatch {
             lastReported = now;
             log.warn(
                     "the disk of member {} took {} ms to make records durable; more than {} ms is slow, more than {} ms"
-                            + " costs a leader its seat",
+                            + " makes a leader step down",
                     member,
                     TimeUnit.NANOSECONDS.toMillis(took),
                     TimeUnit.NANOSECONDS.toMillis(limitNanos),

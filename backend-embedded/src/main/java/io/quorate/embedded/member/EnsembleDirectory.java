@@ -221,7 +221,8 @@ public final class EnsembleDirectory implements Closeable {
                     + "/member-1 prints the cluster id), or choose an empty directory");
         }
         if (use == Use.RECOVERY) {
-            throw new EnsembleMismatchException(disk.location() + " is no data directory; name that of a member");
+            throw new EnsembleMismatchException(
+                    disk.location() + " is not a data directory; name the directory of a member");
         }
         return Optional.empty();
     }

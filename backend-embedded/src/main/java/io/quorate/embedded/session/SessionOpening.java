@@ -8,6 +8,7 @@ import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.Txn;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.spi.kit.BackendText;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ final class SessionOpening {
     }
 
     private QuorateException unavailable() {
-        String waited = " within " + frontEnd.connectionTimeout;
+        String waited = " within " + BackendText.format(frontEnd.connectionTimeout);
         return frontEnd.isAnyAlive()
                 ? new BackendUnavailableException(
                         BackendUnavailableException.Reason.NO_QUORUM,

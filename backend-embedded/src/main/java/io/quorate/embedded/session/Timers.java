@@ -2,6 +2,7 @@ package io.quorate.embedded.session;
 
 import io.quorate.Subscription;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -82,7 +83,7 @@ public final class Timers {
     /** Gives a task to an executor after a delay. Closing the subscription cancels the timer. */
     Subscription schedule(Executor executor, Runnable task, Duration delay) {
         if (delay.isNegative()) {
-            throw new IllegalArgumentException("a delay must not be negative, but is " + delay);
+            throw new IllegalArgumentException("a delay must not be negative, but is " + BackendText.format(delay));
         }
         long due = ticker.nanos() + delay.toNanos();
         Timer timer;

@@ -37,7 +37,7 @@ final class PendingConnections<C> {
         }
 
         LimitLog.Reached ofConnections() {
-            return new LimitLog.Reached(connections, "handshakes at a time", "an honest client connects again");
+            return new LimitLog.Reached(connections, "handshakes at a time", "the client can connect again");
         }
 
         LimitLog.Reached ofFailures() {

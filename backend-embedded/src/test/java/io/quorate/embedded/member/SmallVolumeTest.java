@@ -170,7 +170,7 @@ final class SmallVolumeTest {
         SteppedEnsemble ensemble = onVolumes(3, 1_000);
         ensemble.leaveFree(1, 38 * UNIT);
         ensemble.writeAll(2, 100, UNIT);
-        assertThat(ensemble.member(1).alerts().all()).singleElement().asString().contains("stands aside");
+        assertThat(ensemble.member(1).alerts().all()).singleElement().asString().contains("is suspended");
 
         ensemble.deleteAll(2, 100);
         for (int i = 0; i < 20; i++) {

@@ -141,7 +141,7 @@ final class BackupFile {
     private void readHeader(DataInputStream in) throws IOException {
         if (in.readLong() != MAGIC) {
             throw new DamagedBackupException(
-                    name + " is no backup of Quorate, or is damaged; choose another file", null);
+                    name + " is not a backup of Quorate, or is damaged; choose another file", null);
         }
         int version = in.readInt();
         if (version != VERSION) {

@@ -98,7 +98,7 @@ public final class Backups {
 
     private static FileChannel openFile(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
-            throw new DamagedBackupException(file + " does not exist or is no file; name a backup", null);
+            throw new DamagedBackupException(file + " does not exist or is not a file; name a backup", null);
         }
         return FileChannel.open(file);
     }

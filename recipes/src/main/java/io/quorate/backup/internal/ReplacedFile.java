@@ -41,7 +41,7 @@ final class ReplacedFile {
                     .read((item, isPortable) -> data.add(item.entry()))
                     .summary();
         } catch (DamagedBackupException e) {
-            return Optional.of("is no backup that this release can read");
+            return Optional.of("is not a backup that this release can read");
         }
         if (!old.namespace().equals(next.content().summary().namespace())) {
             return Optional.of("is a backup of the namespace " + old.namespace());

@@ -80,7 +80,10 @@ final class Restore {
                 unfit.get(),
                 " entries are left out because their keys or values are too large for the target," + " such as "
                         + example.get());
-        confirm("names", summary.omitted(), " nodes of other programs are left out because their names are no keys");
+        confirm(
+                "names",
+                summary.omitted(),
+                " nodes of other programs are left out because their names are not valid keys");
         confirm(
                 "access",
                 target.support.hasAccessLists() ? 0 : summary.accessLists(),

@@ -323,7 +323,7 @@ final class TransferChecksTest extends TwoSites {
     @Test
     void backupOfOtherDataRaisesADoubtAndKeepsEachFile() throws Exception {
         Files.writeString(file(), "select 1");
-        assertThat(doubtOfBackup("/shop", "/data", 100)).contains("is no backup");
+        assertThat(doubtOfBackup("/shop", "/data", 100)).contains("is not a backup");
         assertThat(doubtOfBackup("/shop", "/data", 100)).isNull();
         assertThat(doubtOfBackup("/shop", "/data", 0)).contains("has a later revision");
         assertThat(doubtOfBackup("/shop", "/bills", 0)).contains("such as /data");

@@ -31,7 +31,7 @@ enum ConfigFormat {
         try {
             return valueOf(name.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
-            throw new TypeConversionException("'" + name + "' is no format; write properties, yaml, json or raw");
+            throw new TypeConversionException("'" + name + "' is not a format; write properties, yaml, json or raw");
         }
     }
 

@@ -125,14 +125,14 @@ final class DocumentKeys {
     /** Returns the members of a mapping, including those that it inherits with {@code <<}. */
     private Map<String, Node> members(Node node, int depth) {
         if (!(node instanceof MappingNode mapping)) {
-            throw invalid("merges something that is no mapping", node);
+            throw invalid("merges something that is not a mapping", node);
         }
         Map<String, Node> members = new LinkedHashMap<>();
         List<Node> inherited = new ArrayList<>();
         for (NodeTuple member : mapping.getValue()) {
             Node value = member.getValueNode();
             if (!(member.getKeyNode() instanceof ScalarNode name)) {
-                throw invalid("has a key that is no string", member.getKeyNode());
+                throw invalid("has a key that is not a string", member.getKeyNode());
             }
             count(name.getValue(), depth);
             if (name.getTag().equals(Tag.MERGE)) {

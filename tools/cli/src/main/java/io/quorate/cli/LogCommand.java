@@ -46,7 +46,7 @@ final class LogCommand implements Runnable {
         return perform(Verb.DUMP, directory);
     }
 
-    @Command(description = "Saves the provable part of damaged files. The old files stay, with the prefix aside-.")
+    @Command(description = "Saves the intact part of damaged files. The old files stay, with the prefix aside-.")
     int salvage(@Parameters(paramLabel = "DIRECTORY", description = MEMBER) Path directory) {
         return perform(Verb.SALVAGE, directory);
     }

@@ -149,7 +149,7 @@ public final class QuorateCommand implements Runnable {
             scope = ScopeType.INHERIT,
             paramLabel = "TIME",
             defaultValue = "30s",
-            description = "How long the backend keeps a lock without a sign of life. The default is ${DEFAULT-VALUE}.")
+            description = "How long the backend keeps a lock without a heartbeat. The default is ${DEFAULT-VALUE}.")
     private Duration sessionTimeout = Duration.ZERO;
 
     @Option(names = "--json", scope = ScopeType.INHERIT, description = "Prints JSON instead of tables.")
@@ -287,7 +287,8 @@ public final class QuorateCommand implements Runnable {
         try {
             return Mode.valueOf(text.toUpperCase(Locale.ROOT).replace('-', '_'));
         } catch (IllegalArgumentException e) {
-            throw new TypeConversionException("'" + text + "' is no mode; write forced-open, disabled or metrics-only");
+            throw new TypeConversionException(
+                    "'" + text + "' is not a mode; write forced-open, disabled or metrics-only");
         }
     }
 

@@ -21,7 +21,7 @@ final class Times {
     static Duration parse(String text) {
         Matcher matcher = TIME.matcher(text);
         if (!matcher.matches()) {
-            throw new TypeConversionException("'" + text + "' is no time; write 500ms, 30s, 5m or 2h");
+            throw new TypeConversionException("'" + text + "' is not a duration; write 500ms, 30s, 5m or 2h");
         }
         long number = Long.parseLong(matcher.group(1));
         String unit = matcher.group(2) == null ? "s" : matcher.group(2);

@@ -63,8 +63,9 @@ final class TransferDialog {
         return Stream.of(Doubt.values())
                 .filter(doubt -> doubt.label().equals(label))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("'" + label + "' is no case for --allow; write one of "
-                        + Stream.of(Doubt.values()).map(Doubt::label).toList()));
+                .orElseThrow(
+                        () -> new IllegalArgumentException("'" + label + "' is not a value for --allow; write one of "
+                                + Stream.of(Doubt.values()).map(Doubt::label).toList()));
     }
 
     /** Refuses an unused source before a session creates the mistyped path of its URI. */

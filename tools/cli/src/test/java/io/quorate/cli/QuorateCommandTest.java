@@ -205,7 +205,7 @@ final class QuorateCommandTest {
         assertThat(runHere("lokc", "backup", "--", "true")).isEqualTo(QuorateCommand.FAILED);
         assertThat(err).contains("Did you mean", "quorate lock");
         assertThat(runHere("lock", "backup", "--wait", "soon", "--", "true")).isEqualTo(QuorateCommand.FAILED);
-        assertThat(err).contains("is no time; write 500ms");
+        assertThat(err).contains("is not a duration; write 500ms");
         assertThat(runHere("lock", "backup", "--grace", "20s", "--", "true")).isEqualTo(QuorateCommand.FAILED);
         assertThat(err).contains("at most 7500 ms");
         assertThat(run("lock", "--help")).isZero();

@@ -126,7 +126,7 @@ final class TransferMistakesTest {
     private static void wrongNamespace(TransferScene scene) throws Exception {
         String right = " --namespace " + scene.namespace;
         if (scene.transfer == Transfer.RECOVER) {
-            scene.isRefused(scene.command().replace("/data ", "/dta "), "is no directory");
+            scene.isRefused(scene.command().replace("/data ", "/dta "), "is not a directory");
             scene.isRefused(scene.command().replace("/data ", " "), "nor a data directory");
             scene.isRefused(scene.command().replace("/data ", "/data/member-1 "), "the directory above");
         } else {

@@ -125,7 +125,7 @@ final class ConfigEditor {
         try {
             return Durations.parse(text);
         } catch (DateTimeException | ArithmeticException e) {
-            throw new IllegalArgumentException("the bake time reads like 30s, 2m or 1h", e);
+            throw new IllegalArgumentException("the bake time must be a duration such as 30s, 2m or 1h", e);
         }
     }
 

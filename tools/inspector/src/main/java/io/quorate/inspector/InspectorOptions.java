@@ -2,6 +2,7 @@ package io.quorate.inspector;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.internal.Durations;
 import java.time.Duration;
 
 /**
@@ -26,8 +27,8 @@ public final class InspectorOptions {
         }
         if (configCheckTimeout.compareTo(Duration.ofMillis(1)) < 0
                 || configCheckTimeout.compareTo(Duration.ofMinutes(1)) > 0) {
-            throw new IllegalArgumentException(
-                    "configCheckTimeout must be between 1 ms and 1 min, but is " + configCheckTimeout);
+            throw new IllegalArgumentException("configCheckTimeout must be between 1 ms and 1 min, but is "
+                    + Durations.format(configCheckTimeout));
         }
     }
 

@@ -114,7 +114,7 @@ final class Site {
             return text(404, "there is no " + path);
         } catch (JacksonException e) {
             // The parser's message may quote a new secret.
-            return json(400, Map.of("error", "send a JSON object whose values are texts"));
+            return json(400, Map.of("error", "send a JSON object whose values are strings"));
         } catch (ConfigRefusedException | InvalidConfigException | CommitFailedException e) {
             return json(409, Map.of("error", String.valueOf(e.getMessage())));
         } catch (IllegalArgumentException | InvalidKeyException | TooLargeException e) {

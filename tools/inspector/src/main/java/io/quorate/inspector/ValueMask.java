@@ -37,7 +37,7 @@ record ValueMask(Set<String> plainKeys, String otherwise) {
             return hidingAll("an instance did not answer, and may read it as a secret");
         }
         if (check.answers().isEmpty()) {
-            return hidingAll("no instance is running to confirm that it is no secret");
+            return hidingAll("no instance is running to confirm that it is not a secret");
         }
         return new ValueMask(check.plainKeys(), "it is a secret, or no instance reads it as a plain value");
     }
