@@ -9,6 +9,7 @@ import io.quorate.QuorateListener;
 import io.quorate.Subscription;
 import io.quorate.breaker.BackendHealth.Sign;
 import io.quorate.breaker.CircuitBreaker.State;
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Listeners;
 import io.quorate.recipe.Timer;
@@ -147,7 +148,7 @@ final class BackendCircuit {
                 BackendUnavailableException.Reason.UNREACHABLE,
                 "the guard of backend '" + options.name() + "' is "
                         + seen.circuitState().state() + ", because " + seen.reason()
-                        + "; the operation was not sent, try again in " + retryAfter.toMillis() + " ms",
+                        + "; the operation was not sent, try again in " + Durations.format(retryAfter),
                 retryAfter,
                 null);
     }

@@ -10,6 +10,7 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.Watcher;
+import io.quorate.internal.Durations;
 import io.quorate.internal.Printable;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Projection;
@@ -443,8 +444,9 @@ public interface CircuitBreaker {
                 throw new IllegalArgumentException("the reason must not contain control or invisible characters");
             }
             if (timeToLive.compareTo(MIN_TIME_TO_LIVE) < 0 || timeToLive.compareTo(MAX_TIME_TO_LIVE) > 0) {
-                throw new IllegalArgumentException("the time to live must be between " + MIN_TIME_TO_LIVE + " and "
-                        + MAX_TIME_TO_LIVE + ", but is " + timeToLive);
+                throw new IllegalArgumentException(
+                        "the time to live must be between " + Durations.format(MIN_TIME_TO_LIVE) + " and "
+                                + Durations.format(MAX_TIME_TO_LIVE) + ", but is " + Durations.format(timeToLive));
             }
         }
 

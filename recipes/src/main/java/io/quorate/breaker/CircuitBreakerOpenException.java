@@ -1,8 +1,8 @@
 package io.quorate.breaker;
 
 import io.quorate.QuorateException;
+import io.quorate.internal.Durations;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,7 @@ public final class CircuitBreakerOpenException extends QuorateException {
                 "circuit breaker '" + name + "' is " + state
                         + (reason == null ? " (" : ", forced by an override: " + reason + " (")
                         + "decided by " + authority + ", epoch " + epoch + "); the call was not made, try again in "
-                        + TimeUnit.MILLISECONDS.convert(retryAfter) + " ms",
+                        + Durations.format(retryAfter),
                 null);
         this.state = state;
         this.authority = authority;

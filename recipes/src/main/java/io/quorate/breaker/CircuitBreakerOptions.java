@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
+import io.quorate.internal.Durations;
 import io.quorate.internal.PlainText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -203,7 +204,8 @@ public final class CircuitBreakerOptions {
 
     private static void checkTime(List<String> problems, String name, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-            problems.add(name + " must be between " + min + " and " + max + ", but is " + value);
+            problems.add(name + " must be between " + Durations.format(min) + " and " + Durations.format(max)
+                    + ", but is " + Durations.format(value));
         }
     }
 

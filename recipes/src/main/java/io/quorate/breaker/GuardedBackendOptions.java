@@ -3,6 +3,7 @@ package io.quorate.breaker;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Incubating;
+import io.quorate.internal.Durations;
 import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +35,8 @@ public final class GuardedBackendOptions {
         }
         Bounds.requireBetween("rollingWindow", values.rollingWindow, Duration.ofSeconds(2), Duration.ofMinutes(5));
         if (!values.rollingWindow.equals(Duration.ofSeconds(values.rollingWindow.toSeconds()))) {
-            throw new IllegalArgumentException("rollingWindow is in whole seconds, but is " + values.rollingWindow);
+            throw new IllegalArgumentException(
+                    "rollingWindow is in whole seconds, but is " + Durations.format(values.rollingWindow));
         }
         Bounds.requireBetween(
                 "slowCallDurationThreshold",
@@ -150,7 +152,7 @@ public final class GuardedBackendOptions {
                 + ", failureRateThreshold=" + values.failureRateThreshold + ", slowCallDurationThreshold="
                 + values.slowCallDurationThreshold
                 + ", rollingWindow="
-                + values.rollingWindow + ", minimumServingMembers=" + values.minimumServingMembers
+                + Durations.format(values.rollingWindow) + ", minimumServingMembers=" + values.minimumServingMembers
                 + ", maximumConnections="
                 + values.maximumConnections + ", describeInterval=" + values.describeInterval
                 + ", waitDurationInOpenState="

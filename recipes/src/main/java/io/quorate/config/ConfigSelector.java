@@ -121,11 +121,20 @@ final class ConfigSelector<T> {
         return Optional.ofNullable(rejection);
     }
 
+    /** Names an origin in a message. */
+    static String describe(Origin origin) {
+        return switch (origin) {
+            case BACKEND -> "the backend";
+            case LAST_GOOD_FILE -> "the last good file";
+            case CANARY -> "a canary";
+        };
+    }
+
     /** Returns why no state has become current; empty if none was offered. */
     Optional<String> whyNoSnapshot() {
         return rejection()
-                .map(refused -> "revision " + refused.revision() + " from " + refused.origin() + " was refused: "
-                        + String.join("; ", refused.reasons()))
+                .map(refused -> "revision " + refused.revision() + " from " + describe(refused.origin())
+                        + " was refused: " + String.join("; ", refused.reasons()))
                 .or(() -> Optional.ofNullable(missing));
     }
 

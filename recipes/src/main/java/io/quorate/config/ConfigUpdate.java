@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.InvalidKeyException;
+import io.quorate.internal.Durations;
 import io.quorate.internal.PlainText;
 import io.quorate.internal.Printable;
 import io.quorate.spi.kit.Bounds;
@@ -213,7 +214,7 @@ public final class ConfigUpdate {
         if (requireNonNull(timeout, "timeout").compareTo(Duration.ofMillis(1)) < 0
                 || timeout.compareTo(MAX_CHECK_TIMEOUT) > 0) {
             throw new IllegalArgumentException(
-                    "the timeout of a check must be between 1 ms and 1 h, but is " + timeout);
+                    "the timeout of a check must be between 1 ms and 1 h, but is " + Durations.format(timeout));
         }
         return with(next -> next.checkTimeout = Optional.of(timeout));
     }

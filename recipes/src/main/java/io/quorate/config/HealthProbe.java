@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.SerialExecutor;
@@ -72,7 +73,10 @@ final class HealthProbe {
     private void probe() {
         settings.healthCheck().ifPresent(check -> {
             long call = ++calls;
-            timer.set(TIMEOUT, () -> onResult(call, List.of("its health check has not returned for " + TIMEOUT)));
+            timer.set(
+                    TIMEOUT,
+                    () -> onResult(
+                            call, List.of("its health check has not returned for " + Durations.format(TIMEOUT))));
             checks.execute(() -> {
                 List<String> problems = call(check);
                 executor.execute(() -> onResult(call, problems));

@@ -289,7 +289,11 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
         @Override
         public void onAdopted(ConfigSnapshot<T> snapshot, Content content) {
             onConfirmed(snapshot, content);
-            log.info("Configuration '{}' runs revision {} from {}", name(), snapshot.revision(), snapshot.origin());
+            log.info(
+                    "Configuration '{}' runs revision {} from {}",
+                    name(),
+                    snapshot.revision(),
+                    ConfigSelector.describe(snapshot.origin()));
             if (!snapshot.ignoredKeys().isEmpty()) {
                 log.warn("Configuration '{}' ignores keys that it does not know: {}", name(), snapshot.ignoredKeys());
             }

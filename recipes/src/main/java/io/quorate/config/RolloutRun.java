@@ -13,6 +13,7 @@ import io.quorate.config.ConfigPublisher.Canary;
 import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigPublisher.Status;
 import io.quorate.config.ConfigPublisher.Status.Instance;
+import io.quorate.internal.Durations;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.SerialExecutor;
@@ -147,7 +148,9 @@ final class RolloutRun {
                         isApplied -> {
                             if (!isApplied) {
                                 throw new RolloutWithdrawnException(
-                                        revision, names(late()) + " did not apply it within " + plan.applyTimeout());
+                                        revision,
+                                        names(late()) + " did not apply it within "
+                                                + Durations.format(plan.applyTimeout()));
                             }
                             List<InstanceEntry> unchecked = onCanary()
                                     .filter(entry -> entry.has(InstanceEntry.Health.NO_CHECK))
@@ -160,7 +163,7 @@ final class RolloutRun {
                             });
                         },
                         executor)
-                .thenRun(() -> progress.accept("no problem for " + plan.bakeTime()));
+                .thenRun(() -> progress.accept("no problem for " + Durations.format(plan.bakeTime())));
     }
 
     private Stream<InstanceEntry> onCanary() {

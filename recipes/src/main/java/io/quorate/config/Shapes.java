@@ -187,7 +187,7 @@ final class Shapes {
         add(all, "a number", text -> (float) finite(Float.parseFloat(text.strip())), float.class, Float.class);
         add(all, "one character", Shapes::parseCharacter, char.class, Character.class);
         add(all, "a decimal number", text -> new BigDecimal(text.strip()), BigDecimal.class);
-        add(all, "a text", text -> text, String.class);
+        add(all, "a string", text -> text, String.class);
         add(all, "a URI", text -> URI.create(text.strip()), URI.class);
         add(all, "a duration, such as 30s, 250ms or PT30S", Durations::parse, Duration.class);
         addTime(all, "an instant, such as 2030-12-24T18:00:00Z", Instant::parse, Instant.class);
@@ -204,7 +204,7 @@ final class Shapes {
         addTime(all, "a month, such as 2030-12", YearMonth::parse, YearMonth.class);
         addTime(all, "a day, such as --12-24", MonthDay::parse, MonthDay.class);
         add(all, "a size, such as 10MiB or 4096", DataSize::parse, DataSize.class);
-        add(all, "a text", Secret::of, Secret.class);
+        add(all, "a string", Secret::of, Secret.class);
         return Map.copyOf(all);
     }
 

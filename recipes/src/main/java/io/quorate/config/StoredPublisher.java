@@ -242,7 +242,8 @@ final class StoredPublisher implements ConfigPublisher {
             TimeoutExceededException late = new TimeoutExceededException(what, timeout, "the backend did not answer");
             return call.end()
                     ? new OutcomeUnknownException(
-                            what + " was not confirmed within " + timeout + ". It may have happened, or may happen"
+                            what + " was not confirmed within " + Durations.format(timeout)
+                                    + ". It may have happened, or may happen"
                                     + " until the next change, which it cannot overwrite; publish what you want",
                             late)
                     : late;

@@ -34,10 +34,10 @@ final class ManualOverrideTest {
     void timeToLiveOutOfItsRangeIsRefusedWithTheRange() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ManualOverride.metricsOnly("why", Duration.ofNanos(999_999)))
-                .withMessageStartingWith("the time to live must be between PT0.001S and PT876000H");
+                .withMessageStartingWith("the time to live must be between 1 ms and 36500 days");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ManualOverride.metricsOnly("why", ChronoUnit.FOREVER.getDuration()))
-                .withMessageStartingWith("the time to live must be between PT0.001S and PT876000H");
+                .withMessageStartingWith("the time to live must be between 1 ms and 36500 days");
         assertThatCode(() -> ManualOverride.metricsOnly("why", Duration.ofDays(36_500)))
                 .doesNotThrowAnyException();
     }

@@ -177,7 +177,7 @@ final class RecordCodecTest {
                         InvalidConfigException.class,
                         e -> assertThat(e.problems())
                                 .containsExactlyInAnyOrder(
-                                        "text: missing; it must be a text",
+                                        "text: missing; it must be a string",
                                         "flag: the value is not a boolean, true or false",
                                         "number: the value is not an int",
                                         "mode: the value is not one of READ_ONLY, READ_WRITE",

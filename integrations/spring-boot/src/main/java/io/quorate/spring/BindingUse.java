@@ -155,7 +155,7 @@ record BindingUse(
                 throw error;
             }
             if (!annotation.ignoreInvalidFields() && context.getDepth() > 0) {
-                problems.add(name + ": the value is no valid "
+                problems.add(name + ": the value is not a valid "
                         + bindable.getType().toClass().getSimpleName());
             }
             return null;

@@ -109,7 +109,7 @@ final class ImportValues {
         } catch (IllegalArgumentException e) {
             // The reason follows.
         }
-        throw new InvalidConfigException(ON_PROFILE + ": the value is no valid expression of profiles");
+        throw new InvalidConfigException(ON_PROFILE + ": the value is not a valid expression of profiles");
     }
 
     private void add(Map<String, String> later, Set<ConfigurationPropertyName> replaced) {

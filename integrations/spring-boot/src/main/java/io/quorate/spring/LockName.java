@@ -125,7 +125,7 @@ final class LockName {
                 throw new IllegalArgumentException(printable(part.getExpressionString() + " in the lock name of "
                         + method
                         + (value == null ? " is null" : " has no toString(), so equal values would not share a lock")
-                        + "; use a text or a number"));
+                        + "; use a string or a number"));
             }
             name.append(value);
         }

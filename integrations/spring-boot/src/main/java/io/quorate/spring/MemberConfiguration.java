@@ -5,6 +5,7 @@ import io.quorate.embedded.AlertKind;
 import io.quorate.embedded.DataDirectoryException;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
+import io.quorate.internal.Durations;
 import io.quorate.spi.Backend;
 import io.quorate.spring.QuorateProperties.Start;
 import java.io.IOException;
@@ -74,11 +75,11 @@ class MemberConfiguration {
             serves = member.awaitServing(timeout);
             if (!serves) {
                 throw new StartException(
-                        "No quorum of members was reached within " + timeout + ": " + member.status(),
+                        "No quorum of members was reached within " + Durations.format(timeout) + ": " + member.status(),
                         member.status().alerts().containsKey(AlertKind.EXCLUDED)
-                                ? "Do what the description says. The leader refuses this member."
+                                ? "The leader refuses this member. Resolve the alert above, and start it again."
                                 : "Start the other members, or set quorate.member.start-timeout to a longer time."
-                                        + " If they run already, do what the description says.",
+                                        + " If they run already, check their addresses and the alerts above.",
                         null);
             }
         } catch (BackendUnavailableException e) {
@@ -99,7 +100,7 @@ class MemberConfiguration {
             return "Correct the file " + config + ", which quorate.member.config names.";
         }
         return failure instanceof DataDirectoryException
-                ? "Do what the description says, or correct quorate.member.directory."
+                ? "Repair the data directory as described above, or correct quorate.member.directory."
                 : "Correct that setting. It is a property below quorate.member, or a variable QUORATE_MEMBER_*.";
     }
 

@@ -60,7 +60,7 @@ record PlaceholderUse(
             // The text needs beans, which a check must not call.
             return List.of();
         } catch (TypeMismatchException e) {
-            return problem("the value is no valid " + type.getType().getSimpleName());
+            return problem("the value is not a valid " + type.getType().getSimpleName());
         } catch (RuntimeException e) {
             return problem("the value is not valid");
         }

@@ -3,6 +3,7 @@ package io.quorate.spring;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Quorate;
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.Candidate;
@@ -79,7 +80,7 @@ final class RecipeLifecycle implements SmartLifecycle {
         this.autoStartup = properties.autoStartup();
         if (leaderOnlyGrace.isNegative()) {
             throw new IllegalArgumentException(
-                    "quorate.leader-only-grace must not be negative, but is " + leaderOnlyGrace);
+                    "quorate.leader-only-grace must not be negative, but is " + Durations.format(leaderOnlyGrace));
         }
 
         this.quorate = quorate;

@@ -172,13 +172,13 @@ final class ConfigImportTest extends ImportFixture {
 
         assertRefused(set("discuont", "5"), "discuont: unknown key");
         assertRefused(set("shipping.max-dais", "5"), "shipping.max-dais: unknown key");
-        assertRefused(set("discount", "five"), "discount: the value is no valid int (Prices)");
+        assertRefused(set("discount", "five"), "discount: the value is not a valid int (Prices)");
         assertRefused(set("greeting", "hi").remove("discount"), "discount: missing");
         assertRefused(set("shipping.max-days", "31"), "shipping.maxDays: must be less than or equal to 30");
         assertRefused(set("shipping.max-days", "1").set("shipping.maxDays", "2"), "occurs twice");
-        assertRefused(set("bank.timeout", "soon"), "bank.timeout: the value is no valid Duration");
+        assertRefused(set("bank.timeout", "soon"), "bank.timeout: the value is not a valid Duration");
         assertRefused(set("bank.timeout", "0"), "the timeout must not be zero");
-        assertRefused(set("bank.fees.wire", "x"), "bank.fees.wire: the value is no valid Integer");
+        assertRefused(set("bank.fees.wire", "x"), "bank.fees.wire: the value is not a valid Integer");
         assertRefused(set("report.cron", "daily"), "report.cron: the value is not valid (Shop.report)");
         assertRefused(set("logging.level.shop", "loud"), "logging.level.shop: the value is not one of");
         assertRefused(set("greeting", "#{T(System).exit(1)}"), "would run it as code");
@@ -191,7 +191,7 @@ final class ConfigImportTest extends ImportFixture {
         assertRefused(set("wait-seconds", "3"), "unknown key");
         assertRefused(set("stock.every", "often"), "the value is not valid (Shop.countStock)");
         assertThat(prices.check(set("stock.every", "5m")).reasons()).isEmpty();
-        assertRefused(set("cleaner.days", "x"), "no valid int");
+        assertRefused(set("cleaner.days", "x"), "not a valid int");
         assertRefused(set("quorate.breakers.defaults.failure-rate-threshold", "900"), "quorate.breakers: refused with");
         assertThat(prices.check(set("quorate.breakers.instances.bank.failure-rate-threshold", "90"))
                         .reasons())

@@ -193,7 +193,7 @@ final class ImportRefreshTest extends ImportFixture {
         IntSupplier fee =
                 start(BehindAnInterface.class, "quorate:prices?allow=shop").getBean(IntSupplier.class);
 
-        assertRefused(set("shop.fee", "abc"), "shop.fee: the value is no valid int");
+        assertRefused(set("shop.fee", "abc"), "shop.fee: the value is not a valid int");
 
         assertThat(apply(set("shop.fee", "2")).restartKeys()).isEmpty();
         assertThat(fee.getAsInt()).isEqualTo(2);

@@ -263,7 +263,7 @@ final class ImportRulesTest extends ImportFixture {
         assertThat(settings.hosts()).isEqualTo(Map.of("https://example.org", 1, "https://example.com/a.b", 2));
         assertThat(prices.check(set("shop.limit", "4")).plainKeys()).doesNotContain(ConfigEntries.DOCUMENT);
         assertRefused(document("shop.limit: 1\n---\nspring.profiles: dev\nshop.limit: 2"), "only the condition");
-        assertRefused(document("spring.config.activate.on-profile: 'a & b | c'"), "no valid expression");
+        assertRefused(document("spring.config.activate.on-profile: 'a & b | c'"), "not a valid expression");
     }
 
     private static String[] with(String argument) {

@@ -47,8 +47,8 @@ final class JasyptImportTest extends ImportFixture {
         assertThat(shop.getBean(Limits.class).limit).isEqualTo(5);
         assertThat(shop.getBean(Shop.class).url).isEqualTo("db://1234@host");
 
-        assertRefused(set("limit", "abc"), "shop.limit: the value is no valid int");
-        assertRefused(set("limit", encrypt("abc")), "shop.limit: the value is no valid int");
+        assertRefused(set("limit", "abc"), "shop.limit: the value is not a valid int");
+        assertRefused(set("limit", encrypt("abc")), "shop.limit: the value is not a valid int");
         assertRefused(set("limit", "ENC(damaged)"), "cannot decrypt the value");
         assertRefused(set("url", encrypt("#{1}")), "Spring would run it as code");
         assertRefused(set("url", encrypt(encrypt("#{1}"))), "encrypted twice");

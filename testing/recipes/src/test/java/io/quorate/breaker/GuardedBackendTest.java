@@ -197,7 +197,7 @@ final class GuardedBackendTest {
                         assertThat(refusal.outcome()).isEqualTo(Outcome.DID_NOT_HAPPEN);
                         assertThat(refusal)
                                 .hasMessageContaining("'store' is OPEN")
-                                .hasMessageContaining("1500 ms");
+                                .hasMessageContaining("1.5 s");
                     });
         });
         assertThat(backend.reached()).hasSize(before);

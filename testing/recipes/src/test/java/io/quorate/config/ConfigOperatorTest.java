@@ -222,7 +222,7 @@ final class ConfigOperatorTest extends RecipeContract {
         long revision = publish(client, limits(2, 1));
 
         assertThatThrownBy(watcher::current)
-                .hasMessageContaining("revision " + revision + " from BACKEND was refused: min is above max");
+                .hasMessageContaining("revision " + revision + " from the backend was refused: min is above max");
     }
 
     @Test

@@ -154,9 +154,9 @@ final class RolloutTest extends RecipeContract {
                 .containsExactly(
                         "revision 2: 4 of 4 instances accept it",
                         "running on shop-0",
-                        "no problem for PT2M",
+                        "no problem for 2 min",
                         "running on shop-0, shop-1",
-                        "no problem for PT2M",
+                        "no problem for 2 min",
                         "published; 4 of 4 instances run revision 2");
         assertThat(await(operator.historyAsync()).get(0).author()).isEqualTo("ana");
     }
@@ -192,7 +192,7 @@ final class RolloutTest extends RecipeContract {
         pass(12);
         resumeCallbacks();
 
-        assertWithdrawn(rollout, "shop-0 is unhealthy: its health check has not returned for PT10S", 1);
+        assertWithdrawn(rollout, "shop-0 is unhealthy: its health check has not returned for 10 s", 1);
     }
 
     @Test
@@ -248,7 +248,7 @@ final class RolloutTest extends RecipeContract {
         pass(5);
         resumeCallbacks();
 
-        assertWithdrawn(rollout, "shop-0 did not apply it within PT3S", 1);
+        assertWithdrawn(rollout, "shop-0 did not apply it within 3 s", 1);
     }
 
     @Test

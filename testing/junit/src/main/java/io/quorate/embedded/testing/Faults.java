@@ -7,6 +7,7 @@ import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.session.EmbeddedBackend;
 import io.quorate.embedded.session.Interference;
 import io.quorate.spi.Session;
+import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -67,7 +68,8 @@ public final class Faults {
 
     private void checkMember(int member) {
         if (member < 1 || member > ensemble.members()) {
-            throw new IllegalArgumentException("there is no member " + member + ", but 1 to " + ensemble.members());
+            throw new IllegalArgumentException(
+                    "there is no member " + member + "; the ids are 1 to " + ensemble.members());
         }
     }
 
@@ -200,7 +202,7 @@ public final class Faults {
                 }
             }
         }
-        return delay("delay(" + by + ")", ways, by);
+        return delay("delay(" + BackendText.format(by) + ")", ways, by);
     }
 
     /**
@@ -211,7 +213,8 @@ public final class Faults {
     public Fault delay(int from, int to, Duration by) {
         checkMember(from);
         checkMember(to);
-        return delay("delay(" + from + ", " + to + ", " + by + ")", List.of(new int[] {from, to}), by);
+        return delay(
+                "delay(" + from + ", " + to + ", " + BackendText.format(by) + ")", List.of(new int[] {from, to}), by);
     }
 
     private Fault delay(String description, List<int[]> ways, Duration by) {
@@ -225,7 +228,7 @@ public final class Faults {
 
     private static void checkDelay(Duration by) {
         if (by.isNegative()) {
-            throw new IllegalArgumentException("a delay must not be negative, but is " + by);
+            throw new IllegalArgumentException("a delay must not be negative, but is " + BackendText.format(by));
         }
     }
 
@@ -382,7 +385,7 @@ public final class Faults {
         checkSession(session);
         checkDelay(by);
         return inject(
-                "delay(" + session + ", " + by + ")",
+                "delay(" + session + ", " + BackendText.format(by) + ")",
                 onLoop(() -> environment.controls().delay(session, by)),
                 onLoop(() -> environment.controls().delay(session, by.negated())));
     }

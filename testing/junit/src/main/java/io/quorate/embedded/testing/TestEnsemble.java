@@ -13,6 +13,7 @@ import io.quorate.embedded.session.EmbeddedBackend;
 import io.quorate.embedded.session.EnsembleControls;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -202,7 +203,7 @@ public final class TestEnsemble implements AutoCloseable {
             throw new IllegalStateException("interrupted while waiting for the session of the client", e);
         } catch (ExecutionException | TimeoutException e) {
             throw new IllegalStateException(
-                    "the client has no session and got none within " + SESSION_LIMIT
+                    "the client has no session and got none within " + BackendText.format(SESSION_LIMIT)
                             + "; heal what keeps it away first",
                     e);
         }
@@ -327,8 +328,8 @@ public final class TestEnsemble implements AutoCloseable {
 
     void await(String what, BooleanSupplier condition) {
         if (!comesAbout(LIMIT, condition)) {
-            throw new AssertionError(
-                    printable("did not come about within " + LIMIT + ": " + what + "; " + ensemble.status()));
+            throw new AssertionError(printable("this did not happen within " + BackendText.format(LIMIT) + ": " + what
+                    + "; " + ensemble.status()));
         }
     }
 

@@ -15,6 +15,7 @@ import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -206,9 +207,10 @@ public final class VirtualClient {
     /** Moves the clock forward, as after a suspended virtual machine. */
     public void skewClock(Duration ahead) {
         if (ahead.isNegative()) {
-            throw new IllegalArgumentException("a clock for elapsed time cannot go back by " + ahead);
+            throw new IllegalArgumentException(
+                    "a clock for elapsed time cannot go back by " + BackendText.format(ahead));
         }
-        ensemble.note(name + "'s clock jumps by " + ahead);
+        ensemble.note(name + "'s clock jumps by " + BackendText.format(ahead));
         skippedNanos += ahead.toNanos();
         planRun();
     }

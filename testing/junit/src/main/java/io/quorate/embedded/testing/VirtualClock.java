@@ -1,6 +1,7 @@
 package io.quorate.embedded.testing;
 
 import io.quorate.Subscription;
+import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -58,7 +59,7 @@ public final class VirtualClock implements InstantSource {
     /** Lets time pass, and executes all events that are due. */
     public void advance(Duration duration) {
         if (duration.isNegative()) {
-            throw new IllegalArgumentException("time cannot go back by " + duration);
+            throw new IllegalArgumentException("time cannot go back by " + BackendText.format(duration));
         }
         long limit = now + duration.toNanos();
         while (step(limit)) {
@@ -74,7 +75,7 @@ public final class VirtualClock implements InstantSource {
      */
     public Subscription after(Duration delay, Runnable action) {
         if (delay.isNegative()) {
-            throw new IllegalArgumentException("a delay must not be negative, but is " + delay);
+            throw new IllegalArgumentException("a delay must not be negative, but is " + BackendText.format(delay));
         }
         Event event = plan(delay.toNanos(), action);
         return () -> event.action = null;

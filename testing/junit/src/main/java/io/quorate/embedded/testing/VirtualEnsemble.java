@@ -3,6 +3,7 @@ package io.quorate.embedded.testing;
 import io.quorate.embedded.member.Member;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
+import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -121,7 +122,7 @@ public final class VirtualEnsemble implements AutoCloseable {
      */
     public void runUntil(BooleanSupplier condition) {
         if (!runUntil(condition, WAIT_LIMIT)) {
-            throw failure("the condition did not come to hold");
+            throw failure("the condition did not become true");
         }
     }
 
@@ -154,13 +155,13 @@ public final class VirtualEnsemble implements AutoCloseable {
         boolean endless = atMost.compareTo(WAIT_LIMIT) > 0;
         boolean done = runUntil(future::isDone, endless ? WAIT_LIMIT : atMost);
         if (!done && endless) {
-            throw failure("a blocking call waits for what does not happen");
+            throw failure("a blocking call did not return");
         }
     }
 
     private AssertionError failure(String what) {
         List<String> tail = trace.subList(Math.max(0, trace.size() - TRACE_LINES_IN_A_FAILURE), trace.size());
-        return new AssertionError(what + " by " + clock.elapsed() + " (seed " + seed + "); members "
+        return new AssertionError(what + " by " + BackendText.format(clock.elapsed()) + " (seed " + seed + "); members "
                 + describe().members() + ", clients " + clients.values() + ". The trace ends with\n"
                 + String.join("\n", tail));
     }
@@ -270,7 +271,7 @@ public final class VirtualEnsemble implements AutoCloseable {
 
     private VirtualMember member(int id) {
         if (id < 1 || id > members.size()) {
-            throw new IllegalArgumentException("there is no member " + id + ", but 1 to " + members.size());
+            throw new IllegalArgumentException("there is no member " + id + "; the ids are 1 to " + members.size());
         }
         return members.get(id - 1);
     }

@@ -117,7 +117,7 @@ class FaultsTest {
     void unknownMemberIsRefusedWithoutAnyEffect(Faults faults) {
         assertThatThrownBy(() -> faults.kill(4))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("there is no member 4, but 1 to 3");
+                .hasMessage("there is no member 4; the ids are 1 to 3");
         assertThatThrownBy(() -> faults.partition(Set.of(1), Set.of(1, 2)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("member 1 is in two groups, but may be in only one");
@@ -185,7 +185,7 @@ class FaultsTest {
         int leader = leader(ensemble);
         try (Fault one = faults.delay(leader, follower(ensemble), Duration.ofHours(1))) {
             get(create(client, Key.of("/other")));
-            assertThat(one).hasToString("delay(" + leader + ", " + follower(ensemble) + ", PT1H)");
+            assertThat(one).hasToString("delay(" + leader + ", " + follower(ensemble) + ", 1 h)");
         }
     }
 
@@ -419,6 +419,6 @@ class FaultsTest {
                 .allSatisfy(line -> assertThat(line).matches(" *\\+\\d+\\.\\d ms  .*"))
                 .last()
                 .asString()
-                .endsWith("healed: delay(PT0.001S)");
+                .endsWith("healed: delay(1 ms)");
     }
 }
