@@ -180,12 +180,11 @@ final class AuditedEntrancesTest {
             SessionId session = sessionOf(other);
             ana().endSession(session).join();
             ana().endSession(session).join();
-                        assertOneRecord("endSession", "ana");
+            assertOneRecord("endSession", "ana");
         }
         shop.atomicLong("visits").addAndGet(1);
         ana().delete(Admin.Kind.ATOMIC_LONG, "visits").join();
         assertOneRecord("delete", "ana");
-
 
         // AuditTransferTest and BackupTest check the records of these.
         covered.addAll(List.of("restore", "move", "cancelMove", "cancelRestore"));
