@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 @Gate
 final class BlockedCallbacksTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int EVENTS = 20;
 
     private static final String WITHOUT_ROW = String.join(
@@ -106,18 +106,18 @@ final class BlockedCallbacksTest {
         for (Row row : BlockedCallbacksTable.rows()) {
             BlockingUser user = user(row.method());
             callers.execute(() -> run(row, user));
-            assertThat(user.blocked).as("%s is called", user.name).succeedsWithin(PATIENCE);
+            assertThat(user.blocked).as("%s is called", user.name).succeedsWithin(TIMEOUT);
             assertThat(callers.submit(() -> useOtherRecipes(lease)))
                     .as("other recipes beside %s", user.name)
-                    .succeedsWithin(PATIENCE);
+                    .succeedsWithin(TIMEOUT);
         }
 
         Map<String, Integer> before = tasks();
         for (int i = 0; i < EVENTS; i++) {
-            users.forEach(user -> assertThat(user.event.get()).as(user.name).succeedsWithin(PATIENCE));
+            users.forEach(user -> assertThat(user.event.get()).as(user.name).succeedsWithin(TIMEOUT));
         }
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(tasks())
                         .allSatisfy((type, count) -> assertThat(count - before.getOrDefault(type, 0))
                                 .as(type)
@@ -125,8 +125,8 @@ final class BlockedCallbacksTest {
         users.forEach(user -> assertThat(user.blockedThreads).as(user.name).hasValue(1));
         assertThat(lease.isHeld()).isTrue();
 
-        assertThat(callers.submit(client::close)).succeedsWithin(PATIENCE);
-        other.lock("held").acquire(PATIENCE).close();
+        assertThat(callers.submit(client::close)).succeedsWithin(TIMEOUT);
+        other.lock("held").acquire(TIMEOUT).close();
     }
 
     private static void run(Row row, BlockingUser user) {
@@ -162,7 +162,7 @@ final class BlockedCallbacksTest {
      */
     private Map<String, Integer> tasks() {
         Map<String, Integer> counts = Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreException(ConcurrentModificationException.class)
                 .until(() -> ReachableObjects.count(client, Set.of()), any -> true);
         counts.keySet()
@@ -178,11 +178,11 @@ final class BlockedCallbacksTest {
                 BlockedCallbacksTable.job(user, DAILY).asyncTask(user::stage).build(client);
         job.start();
         job.runNowAsync();
-        assertThat(user.blocked).succeedsWithin(PATIENCE);
+        assertThat(user.blocked).succeedsWithin(TIMEOUT);
         other.commit(Commit.builder()
                 .delete(job.leadership().orElseThrow().guard().key())
                 .build());
-        Awaitility.await().atMost(PATIENCE).until(() -> job.state() == RecipeState.DEGRADED);
+        Awaitility.await().atMost(TIMEOUT).until(() -> job.state() == RecipeState.DEGRADED);
 
         // The instances take turns, so the blocked one would lead before the last of these runs.
         AtomicInteger runs = new AtomicInteger();
@@ -190,7 +190,7 @@ final class BlockedCallbacksTest {
                 .task(run -> runs.incrementAndGet())
                 .build(other);
         healthy.start();
-        Awaitility.await().atMost(PATIENCE).until(() -> {
+        Awaitility.await().atMost(TIMEOUT).until(() -> {
             healthy.runNow();
             return runs.get() > 3;
         });
@@ -206,16 +206,16 @@ final class BlockedCallbacksTest {
                 .build(client);
         election.onElected(user::returning);
         election.start();
-        assertThat(user.blocked).succeedsWithin(PATIENCE);
+        assertThat(user.blocked).succeedsWithin(TIMEOUT);
 
         try (LeaderLatch next = other.leaderLatch(user.name)) {
             next.start();
-            assertThat(next.awaitAsync()).succeedsWithin(PATIENCE);
+            assertThat(next.awaitAsync()).succeedsWithin(TIMEOUT);
             user.released.complete(true);
-            Awaitility.await().atMost(PATIENCE).until(election::isWaiting);
+            Awaitility.await().atMost(TIMEOUT).until(election::isWaiting);
             assertThat(started).isNotDone();
         }
 
-        assertThat(started).succeedsWithin(PATIENCE);
+        assertThat(started).succeedsWithin(TIMEOUT);
     }
 }

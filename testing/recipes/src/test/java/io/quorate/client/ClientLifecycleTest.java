@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Tests a client with its own threads on a session that answers at once. */
 final class ClientLifecycleTest {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final List<String> steps = new CopyOnWriteArrayList<>();
     private Runnable onOpen = () -> {};
@@ -89,7 +89,7 @@ final class ClientLifecycleTest {
                 },
                 own.context().taskExecutor());
 
-        assertThat(task).succeedsWithin(PATIENCE);
+        assertThat(task).succeedsWithin(TIMEOUT);
         assertThat(steps).containsExactly("own returned", "session joined");
     }
 
@@ -124,7 +124,7 @@ final class ClientLifecycleTest {
 
     @Test
     void addressNamesTheNamespaceAndTheBackend() {
-        assertThat(create(false, PATIENCE).context().backendAddress()).isEqualTo("namespace / of 'script'");
+        assertThat(create(false, TIMEOUT).context().backendAddress()).isEqualTo("namespace / of 'script'");
     }
 
     @Test
@@ -141,7 +141,7 @@ final class ClientLifecycleTest {
     }
 
     private ClientLifecycle open(boolean ownsBackend) throws InterruptedException {
-        ClientLifecycle client = create(ownsBackend, PATIENCE);
+        ClientLifecycle client = create(ownsBackend, TIMEOUT);
         return client.open(client);
     }
 
@@ -151,7 +151,7 @@ final class ClientLifecycleTest {
         return new ClientLifecycle(
                 new ScriptedBackend(),
                 ownsBackend,
-                new ClientLifecycle.Settings(options, PATIENCE, Optional.empty(), List.of(), new AuditLog("a")));
+                new ClientLifecycle.Settings(options, TIMEOUT, Optional.empty(), List.of(), new AuditLog("a")));
     }
 
     private final class ScriptedBackend implements Backend {

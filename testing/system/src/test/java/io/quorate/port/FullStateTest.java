@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 final class FullStateTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Bytes LARGE = Bytes.of(new byte[16_000]);
 
     private final AtomicLong heapBytes = new AtomicLong(26 << 20);
@@ -78,11 +78,11 @@ final class FullStateTest {
                         .as("old clients know no better code")
                         .isEqualTo(Code.BADARGUMENTS.intValue());
 
-                client.lock("cleanup").acquire(PATIENCE).close();
-                queue.take(PATIENCE).release();
+                client.lock("cleanup").acquire(TIMEOUT).close();
+                queue.take(TIMEOUT).release();
                 assertThat(client.configPublisher("old").delete(false)).isTrue();
                 for (int i = 0; i < 48; i++) {
-                    queue.poll(PATIENCE).orElseThrow().done();
+                    queue.poll(TIMEOUT).orElseThrow().done();
                 }
 
                 queue.put(LARGE);
