@@ -3,6 +3,7 @@ package io.quorate.embedded;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.internal.Durations;
 import io.quorate.spi.kit.BackendText;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -139,9 +140,13 @@ public final class EnsembleOptions {
 
     @Override
     public String toString() {
-        return "EnsembleOptions[members=" + members + ", directory=" + directory + ", electionTimeout="
-                + electionTimeout + ", connectionTimeout=" + connectionTimeout + ", startTimeout=" + startTimeout
-                + ", snapshotRecords=" + snapshotRecords + ", snapshotBytes=" + snapshotBytes + "]";
+        return "EnsembleOptions[members=" + members
+                + ", directory=" + directory
+                + ", electionTimeout=" + Durations.format(electionTimeout)
+                + ", connectionTimeout=" + Durations.format(connectionTimeout)
+                + ", startTimeout=" + Durations.format(startTimeout)
+                + ", snapshotRecords=" + snapshotRecords
+                + ", snapshotBytes=" + snapshotBytes + "]";
     }
 
     /** Collects options. Not thread-safe. */

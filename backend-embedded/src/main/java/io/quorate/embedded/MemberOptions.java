@@ -5,6 +5,7 @@ import static io.quorate.embedded.EnsembleOptions.check;
 import io.quorate.Incubating;
 import io.quorate.embedded.transport.PeerAddress;
 import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.internal.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -301,13 +302,24 @@ public final class MemberOptions {
 
     @Override
     public String toString() {
-        return "MemberOptions[cluster=" + cluster + ", id=" + id + ", members=" + members + ", bind=" + bind
-                + ", directory=" + directory + ", bootstrap=" + bootstrap + ", security=" + security
-                + ", allowInsecureNetwork=" + allowInsecureNetwork + ", zooKeeperPort=" + zooKeeperPort
-                + ", zooKeeperTlsAddress=" + zooKeeperTlsAddress + ", zooKeeperOptions=" + zooKeeperOptions
-                + ", pattern=" + pattern + ", backups=" + backups + ", electionTimeout=" + electionTimeout()
-                + ", connectionTimeout=" + connectionTimeout() + ", startTimeout=" + startTimeout()
-                + ", snapshotRecords=" + snapshotRecords() + ", snapshotBytes=" + snapshotBytes() + "]";
+        return "MemberOptions[cluster=" + cluster
+                + ", id=" + id
+                + ", members=" + members
+                + ", bind=" + bind
+                + ", directory=" + directory
+                + ", bootstrap=" + bootstrap
+                + ", security=" + security
+                + ", allowInsecureNetwork=" + allowInsecureNetwork
+                + ", zooKeeperPort=" + zooKeeperPort
+                + ", zooKeeperTlsAddress=" + zooKeeperTlsAddress
+                + ", zooKeeperOptions=" + zooKeeperOptions
+                + ", pattern=" + pattern
+                + ", backups=" + backups
+                + ", electionTimeout=" + Durations.format(electionTimeout())
+                + ", connectionTimeout=" + Durations.format(connectionTimeout())
+                + ", startTimeout=" + Durations.format(startTimeout())
+                + ", snapshotRecords=" + snapshotRecords()
+                + ", snapshotBytes=" + snapshotBytes() + "]";
     }
 
     /** Collects options. Not thread-safe. */

@@ -7,6 +7,7 @@ import io.quorate.Incubating;
 import io.quorate.embedded.member.RemovalDelays;
 import io.quorate.embedded.zookeeper.PortAccess;
 import io.quorate.embedded.zookeeper.PortSettings;
+import io.quorate.internal.Durations;
 import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
 import java.util.Collection;
@@ -158,10 +159,14 @@ public final class ZooKeeperPortOptions {
     /** Returns the options without the digest of the super user. */
     @Override
     public String toString() {
-        return "ZooKeeperPortOptions[maxRequestBytes=" + maxRequestBytes + ", openPaths=" + openPaths
-                + ", trustedSubjects=" + trustedSubjects + ", superSubject=" + superSubject + ", superDigest="
-                + superDigest.map(unused -> "hidden") + ", containerRemovalDelay=" + containerRemovalDelay
-                + ", ttlRemovalDelay=" + ttlRemovalDelay + ", unusedContainerLifetime=" + unusedContainerLifetime + "]";
+        return "ZooKeeperPortOptions[maxRequestBytes=" + maxRequestBytes
+                + ", openPaths=" + openPaths
+                + ", trustedSubjects=" + trustedSubjects
+                + ", superSubject=" + superSubject
+                + ", superDigest=" + superDigest.map(unused -> "hidden")
+                + ", containerRemovalDelay=" + Durations.format(containerRemovalDelay)
+                + ", ttlRemovalDelay=" + Durations.format(ttlRemovalDelay)
+                + ", unusedContainerLifetime=" + Durations.format(unusedContainerLifetime) + "]";
     }
 
     /** Collects options. Not thread-safe. */

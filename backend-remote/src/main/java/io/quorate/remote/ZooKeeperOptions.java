@@ -289,12 +289,18 @@ public final class ZooKeeperOptions {
     /** Returns all options except secrets. Of the client properties, it contains only the names. */
     @Override
     public String toString() {
-        return "ZooKeeperOptions[connectString=" + connectString() + ", connectionTimeout=" + connectionTimeout
-                + ", namespace=" + namespace + ", authentication=" + authentication + ", accessControl=" + accessControl
-                + ", clientProperties=" + new TreeSet<>(clientProperties.keySet()) + ", maxValueBytes="
-                + maxValueBytes + ", maxCommitSize=" + maxCommitSize + ", maxRequestBytes=" + maxRequestBytes
+        return "ZooKeeperOptions[connectString=" + connectString()
+                + ", connectionTimeout=" + BackendText.format(connectionTimeout)
+                + ", namespace=" + namespace
+                + ", authentication=" + authentication
+                + ", accessControl=" + accessControl
+                + ", clientProperties=" + new TreeSet<>(clientProperties.keySet())
+                + ", maxValueBytes=" + maxValueBytes
+                + ", maxCommitSize=" + maxCommitSize
+                + ", maxRequestBytes=" + maxRequestBytes
                 + ", deferSetup=" + deferSetup
-                + ", sessionTimeout=" + minSessionTimeout + ".." + maxSessionTimeout + "]";
+                + ", sessionTimeout=" + BackendText.format(minSessionTimeout) + ".."
+                + BackendText.format(maxSessionTimeout) + "]";
     }
 
     private static void requirePositive(String name, Duration duration) {

@@ -147,7 +147,7 @@ final class BackendCircuit {
         return new BackendUnavailableException(
                 BackendUnavailableException.Reason.UNREACHABLE,
                 "the guard of backend '" + options.name() + "' is "
-                        + seen.circuitState().state() + ", because " + seen.reason()
+                        + BreakerText.of(seen.circuitState().state()) + ", because " + seen.reason()
                         + "; the operation was not sent, try again in " + Durations.format(retryAfter),
                 retryAfter,
                 null);
@@ -456,7 +456,7 @@ final class BackendCircuit {
         BreakerEvent.Changed event = changeFrom(before);
         lock.afterRelease(() -> {
             abandoned.cancel(false);
-            log.info("The guard of backend '{}' is {} now: {}", options.name(), after.state(), reason);
+            log.info("The guard of backend '{}' is {} now: {}", options.name(), BreakerText.of(after.state()), reason);
         });
         listeners.forEach(each -> each.notify(event));
         rearm(now);

@@ -33,9 +33,9 @@ public final class CircuitBreakerOpenException extends QuorateException {
             Duration retryAfter) {
         super(
                 Outcome.DID_NOT_HAPPEN,
-                "circuit breaker '" + name + "' is " + state
+                "circuit breaker '" + name + "' is " + BreakerText.of(state)
                         + (reason == null ? " (" : ", forced by an override: " + reason + " (")
-                        + "decided by " + authority + ", epoch " + epoch + "); the call was not made, try again in "
+                        + BreakerText.of(authority) + "); the call was not made, try again in "
                         + Durations.format(retryAfter),
                 null);
         this.state = state;

@@ -249,7 +249,12 @@ public final class CircuitBreakerOptions {
 
     @Override
     public String toString() {
-        return "CircuitBreakerOptions" + withoutPredicates();
+        Map<String, Object> shown = withoutPredicates();
+        shown.replaceAll((name, value) -> value instanceof Duration time ? Durations.format(time) : value);
+        shown.put(
+                "waitDurationInOpenState",
+                values.waits.stream().map(Durations::format).toList());
+        return "CircuitBreakerOptions" + shown;
     }
 
     /** Collects options. Not thread-safe. */

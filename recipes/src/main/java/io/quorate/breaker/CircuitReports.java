@@ -46,10 +46,14 @@ final class CircuitReports {
         if ((before.sameStateAs(after) && Objects.equals(seen, before.override())) || context.isClosed()) {
             return;
         }
-        String reason = "decided by " + after.authority() + (seen == null ? "" : ", overridden: " + seen.reason());
+        String reason = BreakerText.of(after.authority()) + (seen == null ? "" : ", overridden: " + seen.reason());
         if (before.state() != after.state()) {
             lock.report(() -> log.info(
-                    "Circuit breaker '{}' is {} now, and was {}; {}", name, after.state(), before.state(), reason));
+                    "Circuit breaker '{}' is {} now, and was {}; {}",
+                    name,
+                    BreakerText.of(after.state()),
+                    BreakerText.of(before.state()),
+                    reason));
         }
         listeners.notify(change(before, after));
         emit(new BreakerEvent.Changed(family(), before.state(), after.state(), after.epoch(), reason));

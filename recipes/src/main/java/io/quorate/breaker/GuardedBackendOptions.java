@@ -148,16 +148,16 @@ public final class GuardedBackendOptions {
 
     @Override
     public String toString() {
-        return "GuardedBackendOptions[name=" + values.name + ", minimumNumberOfCalls=" + values.minimumNumberOfCalls
-                + ", failureRateThreshold=" + values.failureRateThreshold + ", slowCallDurationThreshold="
-                + values.slowCallDurationThreshold
-                + ", rollingWindow="
-                + Durations.format(values.rollingWindow) + ", minimumServingMembers=" + values.minimumServingMembers
-                + ", maximumConnections="
-                + values.maximumConnections + ", describeInterval=" + values.describeInterval
-                + ", waitDurationInOpenState="
-                + values.waitDurationInOpenState
-                + ", maxWaitDurationInOpenState=" + values.maxWaitDurationInOpenState + "]";
+        return "GuardedBackendOptions[name=" + values.name
+                + ", minimumNumberOfCalls=" + values.minimumNumberOfCalls
+                + ", failureRateThreshold=" + values.failureRateThreshold
+                + ", slowCallDurationThreshold=" + Durations.format(values.slowCallDurationThreshold)
+                + ", rollingWindow=" + Durations.format(values.rollingWindow)
+                + ", minimumServingMembers=" + values.minimumServingMembers
+                + ", maximumConnections=" + values.maximumConnections
+                + ", describeInterval=" + Durations.format(values.describeInterval)
+                + ", waitDurationInOpenState=" + Durations.format(values.waitDurationInOpenState)
+                + ", maxWaitDurationInOpenState=" + Durations.format(values.maxWaitDurationInOpenState) + "]";
     }
 
     /** Collects options. Not thread-safe. */

@@ -330,7 +330,7 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
                     "Configuration '{}': revision {} from {} was refused: {}",
                     name(),
                     revision,
-                    rejection.origin(),
+                    ConfigSelector.describe(rejection.origin()),
                     reason);
             rejections.notify(rejection);
             context().emit(new ConfigEvent.Rejected(family(), revision, kept, reason));

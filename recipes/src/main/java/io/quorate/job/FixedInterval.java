@@ -41,6 +41,7 @@ record FixedInterval(Duration interval) implements Schedule {
         return "every " + interval.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     }
 
+    /** Stored fingerprints contain a digest of this text, so it must not change. */
     @Override
     public String toString() {
         return "every " + interval;

@@ -81,7 +81,9 @@ public final class SessionOptions {
 
     @Override
     public String toString() {
-        return "SessionOptions[ownerName=" + ownerName + ", timeout=" + timeout + ", namespace=" + namespace + "]";
+        return "SessionOptions[ownerName=" + ownerName
+                + ", timeout=" + Durations.format(timeout)
+                + ", namespace=" + namespace + "]";
     }
 
     /** Collects options. Not thread-safe. */

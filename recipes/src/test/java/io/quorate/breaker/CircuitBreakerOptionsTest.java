@@ -146,11 +146,11 @@ final class CircuitBreakerOptionsTest {
                         Map.entry("minimumNumberOfCalls", "1"),
                         Map.entry("slidingWindowType", "TIME_BASED"),
                         Map.entry("slidingWindowSize", "1000000"),
-                        Map.entry("slowCallDurationThreshold", "PT8760H"),
+                        Map.entry("slowCallDurationThreshold", "365 d"),
                         Map.entry("slowCallRateThreshold", "100"),
-                        Map.entry("waitDurationInOpenState", "PT0.001S"),
+                        Map.entry("waitDurationInOpenState", "1 ms"),
                         Map.entry("permittedNumberOfCallsInHalfOpenState", "1"),
-                        Map.entry("probeTimeout", "PT0.001S"),
+                        Map.entry("probeTimeout", "1 ms"),
                         Map.entry("minimumVotingInstances", "1"))
                 .forEach((name, value) -> {
                     CircuitBreakerOptions options = options(Map.of(name, value));

@@ -77,15 +77,16 @@ class MemberConfiguration {
                 throw new StartException(
                         "No quorum of members was reached within " + Durations.format(timeout) + ": " + member.status(),
                         member.status().alerts().containsKey(AlertKind.EXCLUDED)
-                                ? "The leader refuses this member. Resolve the alert above, and start it again."
+                                ? "The leader refuses this member. If it is not on the list of members, add it"
+                                        + " with 'quorate member'. If its release is too old, start the newer one."
                                 : "Start the other members, or set quorate.member.start-timeout to a longer time."
-                                        + " If they run already, check their addresses and the alerts above.",
+                                        + " If they run already, check their addresses, keys and certificates.",
                         null);
             }
         } catch (BackendUnavailableException e) {
             throw new StartException(
                     "The member of the embedded quorum cannot start: " + e.getMessage(),
-                    "Remove that cause, and start the application again.",
+                    "Check the member's disk, data directory and heap, and start the application again.",
                     e);
         } finally {
             if (!serves) {
@@ -95,13 +96,28 @@ class MemberConfiguration {
     }
 
     private static String advice(QuorateProperties properties, Exception failure) {
+        if (failure instanceof DataDirectoryException unusable) {
+            return directoryAdvice(unusable.reason());
+        }
         Path config = properties.member().config();
         if (config != null) {
             return "Correct the file " + config + ", which quorate.member.config names.";
         }
-        return failure instanceof DataDirectoryException
-                ? "Repair the data directory as described above, or correct quorate.member.directory."
-                : "Correct that setting. It is a property below quorate.member, or a variable QUORATE_MEMBER_*.";
+        return "Correct that setting. It is a property below quorate.member, or a variable QUORATE_MEMBER_*.";
+    }
+
+    private static String directoryAdvice(DataDirectoryException.Reason reason) {
+        return switch (reason) {
+            case IN_USE -> "Stop the other member that uses the data directory, or correct quorate.member.directory.";
+            case MISMATCH -> "Correct quorate.member.directory, or use the settings that the directory was made with.";
+            case UNKNOWN_FORMAT -> "Start the release of Quorate that wrote the data directory, or a newer one.";
+            case LOST -> "Mount the volume with the member's data, or restore a backup.";
+            case DAMAGED -> "Keep a copy of the data directory, and check it with 'quorate log'.";
+            case UNSAFE -> "Remove other users' write access to the data directory and its parents.";
+            case INACCESSIBLE -> "Let this process write to the data directory, or correct quorate.member.directory.";
+            case FULL -> "Free space on the disk of the data directory, or enlarge it.";
+            case FAILED -> "Check the disk of the data directory, and start the application again.";
+        };
     }
 
     @Bean
@@ -121,8 +137,7 @@ class MemberConfiguration {
             Map<String, Object> details = new LinkedHashMap<>();
             details.put("ready", member.isReady());
             long age = member.metrics().getBackupAgeSeconds();
-            details.put(
-                    "backupAge", age < 0 ? "no backup" : Duration.ofSeconds(age).toString());
+            details.put("backupAge", age < 0 ? "no backup" : Durations.format(Duration.ofSeconds(age)));
             member.status().alert().ifPresent(alert -> details.put("alert", alert));
             return details;
         };

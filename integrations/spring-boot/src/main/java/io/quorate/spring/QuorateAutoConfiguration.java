@@ -94,7 +94,8 @@ public final class QuorateAutoConfiguration {
         } catch (IllegalArgumentException e) {
             throw new StartException(
                     "Quorate cannot use the URI of its backend: " + e.getMessage(),
-                    "Correct quorate.uri, or add the dependency that the message names. Credentials belong in a bean of type Backend.",
+                    "Correct quorate.uri, or add the quorate-backend-* dependency for its scheme."
+                            + " Credentials belong in a bean of type Backend.",
                     e);
         }
     }

@@ -75,7 +75,7 @@ final class BreakerTimesTest extends RecipeContract {
                 .filteredOn(BreakerEvent.class::isInstance)
                 .allMatch(event -> event.toString().contains(NAME))
                 .contains(new BreakerEvent.Changed(
-                        NAME, State.CLOSED, State.OPEN, 0, "decided by CLUSTER, overridden: maintenance"));
+                        NAME, State.CLOSED, State.OPEN, 0, "shared by all instances, overridden: maintenance"));
         assertThat(breaker.view().rejected()).isEqualTo(2);
     }
 

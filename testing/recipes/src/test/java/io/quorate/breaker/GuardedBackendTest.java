@@ -196,7 +196,7 @@ final class GuardedBackendTest {
                         assertThat(refusal.retryAfter()).contains(OPEN.minusMillis(500));
                         assertThat(refusal.outcome()).isEqualTo(Outcome.DID_NOT_HAPPEN);
                         assertThat(refusal)
-                                .hasMessageContaining("'store' is OPEN")
+                                .hasMessageContaining("'store' is open")
                                 .hasMessageContaining("1.5 s");
                     });
         });

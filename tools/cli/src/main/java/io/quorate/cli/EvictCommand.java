@@ -16,7 +16,7 @@ import picocli.CommandLine.ParentCommand;
                 "Takes a lock, a semaphore, a leadership or the run of a job away from a client. The next one gets it at once.",
         footer = {
             "",
-            "The client learns of it within milliseconds, and may work on until then: only guards and fencing tokens stop its last writes.",
+            "The client learns of it within milliseconds, and may keep working until then: only guards and fencing tokens stop its last writes.",
             "Example: quorate who backup; quorate evict backup --token 4711"
         })
 final class EvictCommand implements Callable<Integer> {

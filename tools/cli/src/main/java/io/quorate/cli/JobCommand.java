@@ -170,7 +170,7 @@ final class JobCommand implements Runnable {
 
     @Command(
             description =
-                    "Ends a pause. The next run is that of the first due time from now on. The exit status is 1 if there is no pause.")
+                    "Ends a pause. The job runs again at its next due time. The exit status is 1 if there is no pause.")
     int resume(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.openForChange()) {
             ScheduledJob job = handle(quorate, name);

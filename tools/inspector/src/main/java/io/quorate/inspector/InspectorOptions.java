@@ -59,8 +59,10 @@ public final class InspectorOptions {
 
     @Override
     public String toString() {
-        return "InspectorOptions[port=" + port + ", actions=" + actions + ", configValues=" + configValues
-                + ", configCheckTimeout=" + configCheckTimeout + "]";
+        return "InspectorOptions[port=" + port
+                + ", actions=" + actions
+                + ", configValues=" + configValues
+                + ", configCheckTimeout=" + Durations.format(configCheckTimeout) + "]";
     }
 
     /** Collects options. Not thread-safe. */

@@ -219,7 +219,7 @@ function Target({ action, watchers, target, instances, percent, steps, bake, onC
     ${target === 'steps' && html`<label class="option">Steps <input ...${field('steps', steps)} /></label>
       <label class="option">Bake time <input ...${field('bake', bake)} /></label>
       <p class="soft small">Each step is a number or a percentage of instances, which must stay healthy for the bake
-        ${' '}time. Otherwise the rollout withdraws itself. It also does so if the inspector stops.</p>`}
+        ${' '}time. Otherwise the rollout is withdrawn. That also happens if the inspector stops.</p>`}
     ${target === 'share' && html`<label class="option"><input name="percent" type="number" min="1" max="100" value=${percent}
       onInput=${(e) => onChange({ percent: e.target.value })} />percent</label>`}
   </div>`;

@@ -131,7 +131,7 @@ function Contender({ each, place, section, name, act }) {
   const evict = () =>
     act({
       action: 'evict', kind: section, name, token: each.token, title: 'Evict ' + each.owner,
-      text: `The next client gets “${name}” at once. ${each.owner} may work on for a moment: only guards and fencing tokens stop its last writes.`,
+      text: `The next client gets “${name}” at once. ${each.owner} may keep working for a moment: only guards and fencing tokens stop its last writes.`,
     });
   return html`<li>
     <span class="place">${place}</span>
@@ -151,7 +151,7 @@ function Contenders({ all, first, ...rest }) {
 
 function QueueDetails({ section, item, act }) {
   const { name } = item;
-  const ask = () => act({ action: 'ask', kind: section, name, title: 'Ask to let go', text: 'The holder learns your reason, and decides.' });
+  const ask = () => act({ action: 'ask', kind: section, name, title: 'Ask to let go', text: 'The holder receives your reason, and decides whether to release it.' });
   return html`
     <h3>${item.holders.length > 1 ? 'Holders' : 'Holder'}</h3>
     <${Contenders} all=${item.holders} first="●" section=${section} name=${name} act=${act} />
@@ -166,7 +166,7 @@ function JobDetails({ section, item, act }) {
     ${act && html`<p class="buttons">
       <button onClick=${() => act({ action: 'run', name, title: 'Run now', text: 'One instance begins a run as soon as it can, also if the job is paused.' })}>Run now</button>
       ${item.paused
-        ? html`<button onClick=${() => act({ action: 'resume', name, title: 'Resume', text: 'The next run is that of the first due time from now on.' })}>Resume</button>`
+        ? html`<button onClick=${() => act({ action: 'resume', name, title: 'Resume', text: 'The job runs again at its next due time.' })}>Resume</button>`
         : html`<button onClick=${() => act({ action: 'pause', name, title: 'Pause', text: 'No instance starts a run until you resume the job. A run in progress continues.' })}>Pause</button>`}
     </p>`}
     <h3>Schedule</h3>
@@ -331,7 +331,7 @@ export const SECTIONS = {
     icon: 'M2.5 5h6M12 5h1.5M2.5 11H4M7.5 11h6M8.5 5a1.7 1.7 0 1 0 3.4 0 1.7 1.7 0 0 0-3.4 0zM4 11a1.7 1.7 0 1 0 3.4 0A1.7 1.7 0 0 0 4 11z',
   },
   MEMBERS: {
-    group: 'Servers and clients', title: 'Members', about: 'How the servers are',
+    group: 'Servers and clients', title: 'Members', about: 'Whether the servers are healthy',
     heads: ['Member', 'Role', 'Lag', 'Latency', 'Clients', ''], optional: [3, 4],
     Summary: Quorum, Row: MemberRow, Details: MemberDetails,
     measure: {
