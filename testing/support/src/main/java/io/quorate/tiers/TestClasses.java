@@ -54,8 +54,12 @@ final class TestClasses {
         return Stream.of(misnamed, unbound, notNested, turnedOff).flatMap(messages -> messages);
     }
 
-    /** Returns a message for each test method that has run in none of these reports, unless it needs root. */
-    Stream<String> neverRun(List<Report> reports) {
+    /**
+     * Returns a message for each test method that has run in none of these reports, unless it needs root.
+     *
+     * @param laterClasses the names of the classes that a later stage runs and checks
+     */
+    Stream<String> neverRun(List<Report> reports, List<String> laterClasses) {
         Map<String, Set<String>> typesByMethod = reports.stream()
                 .flatMap(report -> report.results().stream())
                 .filter(result -> result.outcome() != Report.Outcome.SKIPPED
@@ -66,6 +70,7 @@ final class TestClasses {
                         .noneMatch(type -> classes.contain(type)
                                 && classes.get(type)
                                         .isAssignableTo(test.getOwner().getName())))
+                .filter(test -> !laterClasses.contains(test.getOwner().getName()))
                 .map(test -> name(test) + " did not run, or was skipped on each backend");
     }
 

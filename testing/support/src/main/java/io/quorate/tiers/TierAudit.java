@@ -46,7 +46,8 @@ public final class TierAudit {
 
         TestClasses classes = new TestClasses(new ClassFileImporter().importPaths(compiled));
         List<String> faults = Stream.concat(
-                        classes.withoutTier(), args[0].equals("full") ? classes.neverRun(reports) : Stream.empty())
+                        classes.withoutTier(),
+                        args[0].equals("full") ? classes.neverRun(reports, kubernetesTests()) : Stream.empty())
                 .sorted()
                 .toList();
         System.out.println();
@@ -64,6 +65,16 @@ public final class TierAudit {
                 .matcher(Files.readString(Path.of("pom.xml")))
                 .results()
                 .map(match -> match.group(1))
+                .toList();
+    }
+
+    /** Returns the classes that the stage {@code kubernetes} runs later. That stage fails if they skip a test. */
+    private static List<String> kubernetesTests() throws IOException {
+        return Pattern.compile("for class in (.*); do")
+                .matcher(Files.readString(Path.of(".ci/kubernetes")))
+                .results()
+                .flatMap(match -> Stream.of(match.group(1).split(" ")))
+                .map(name -> "io.quorate.samples.shop." + name)
                 .toList();
     }
 
