@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** An application that has reached a limit of the engine gets back with the calls of its recipes. */
 final class WayOutTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
     private static final Bytes SMALL = Bytes.utf8("task");
     private static final Bytes LARGE = Bytes.of(new byte[1_500]);
     private static final String TEXT = "x".repeat(1_000);
@@ -124,7 +124,7 @@ final class WayOutTest {
             case READ_WRITE_LOCK ->
                 names(
                         kind,
-                        (client, name) -> client.readWriteLock(name).readLock().acquire(PATIENCE));
+                        (client, name) -> client.readWriteLock(name).readLock().acquire(MAX_WAIT));
             case SEMAPHORE ->
                 names(kind, (client, name) -> client.semaphore(name).compareAndSetPermits(1, 2));
             case ATOMIC_LONG ->
@@ -139,7 +139,7 @@ final class WayOutTest {
             case BARRIER ->
                 names(
                         kind,
-                        (client, name) -> DistributedBarrier.of(client, name, 1).enter(PATIENCE));
+                        (client, name) -> DistributedBarrier.of(client, name, 1).enter(MAX_WAIT));
             case GROUP ->
                 names(
                         kind,
@@ -181,7 +181,7 @@ final class WayOutTest {
     /** Waits until a recipe works, or throws the failure that it reports. */
     private static <T extends RecipeHandle> T working(T recipe, Predicate<T> works) throws Exception {
         Optional<Throwable> failure = Awaitility.await(recipe + " works or reports a failure")
-                .atMost(PATIENCE)
+                .atMost(MAX_WAIT)
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(1))
                 .until(recipe::lastFailure, last -> last.isPresent() || works.test(recipe));
@@ -254,9 +254,9 @@ final class WayOutTest {
                 (client, n) -> queue(client).put(payload),
                 (client, n) -> {
                     if (n == 0) {
-                        queue(client).take(PATIENCE).release();
+                        queue(client).take(MAX_WAIT).release();
                     }
-                    queue(client).take(PATIENCE).done();
+                    queue(client).take(MAX_WAIT).done();
                 });
     }
 
@@ -296,7 +296,7 @@ final class WayOutTest {
         List<LockLease> held = new ArrayList<>();
         return new Row(
                 "locks",
-                (client, n) -> held.add(client.lock("l" + n).acquire(PATIENCE)),
+                (client, n) -> held.add(client.lock("l" + n).acquire(MAX_WAIT)),
                 (client, n) -> held.get(n).closeAsync().get());
     }
 
@@ -336,14 +336,14 @@ final class WayOutTest {
         DistributedSemaphore.builder("pool")
                 .initialPermits(1)
                 .build(first)
-                .acquire(PATIENCE)
+                .acquire(MAX_WAIT)
                 .close();
         fillWithEmptyEntries(limit, first);
 
         Quorate second = open(ensemble);
         assertThat(second.atomicLong("counter").addAndGet(991)).isEqualTo(1_000);
-        second.lock("lock").acquire(PATIENCE).close();
-        second.semaphore("pool").acquire(PATIENCE).close();
+        second.lock("lock").acquire(MAX_WAIT).close();
+        second.semaphore("pool").acquire(MAX_WAIT).close();
         assertThat(second.idGenerator("ids").next()).isGreaterThan(id);
     }
 
@@ -363,7 +363,7 @@ final class WayOutTest {
         fill(LimitKind.TOTAL_BYTES, first, tasks(LARGE).add());
         fill(LimitKind.TOTAL_BYTES, first, append);
 
-        queue(open(ensemble)).take(PATIENCE).done();
+        queue(open(ensemble)).take(MAX_WAIT).done();
     }
 
     @Test
@@ -379,7 +379,7 @@ final class WayOutTest {
 
         first.closeAsync().get();
 
-        open(ensemble).lock("lock").acquire(PATIENCE).close();
+        open(ensemble).lock("lock").acquire(MAX_WAIT).close();
     }
 
     /** Repeats a step until the engine refuses it at the limit, and returns the number of successful steps. */

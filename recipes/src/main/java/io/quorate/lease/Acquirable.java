@@ -77,7 +77,8 @@ public interface Acquirable<L extends LockLease> {
      * the lease interrupts the task; this method clears that interrupt.
      *
      * @param atMost how long to wait, as for {@link #acquire(Duration)}
-     * @param task gets the lease, for its token and its guard. If it downgrades the lease, it must close the new one
+     * @param task gets the lease, for its token and its guard. If it downgrades the lease, it must check and close the
+     *     new one
      * @throws InterruptedException if the thread is interrupted while it waits, or if the task throws it
      * @throws TimeoutExceededException if the time is over; the task has not begun then
      * @throws OwnershipLostException if the lease was lost before the task ended; the task may have had its effects

@@ -77,7 +77,7 @@ public interface Lease {
          * deadline.
          */
         SUSPENDED,
-        /** Released by its holder. Terminal. */
+        /** Released by its holder. Terminal, except that a write lease becomes {@code LOST} if its downgrade fails. */
         RELEASED,
         /** Lost; {@link Lease#onLost} reports the cause. Terminal. */
         LOST
@@ -113,6 +113,8 @@ public interface Lease {
          * client removed the entry.
          */
         WATCH_FAILED("the backend refused to watch its entry"),
+        /** The downgrade of a write lock failed or was cancelled, so the client gave up the lock. */
+        DOWNGRADE_FAILED("its downgrade failed or was cancelled"),
         /** The holder released the lease. */
         RELEASED("it was released");
 

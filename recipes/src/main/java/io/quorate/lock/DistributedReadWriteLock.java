@@ -81,17 +81,19 @@ public interface DistributedReadWriteLock extends Contended {
          * <p>The new lease has the same ticket and therefore the same token. A new token would be greater than those of
          * the writers that wait behind it and write later.
          *
+         * <p>If the downgrade fails, the client gives up the lock. This lease is then lost, so {@code run} and
+         * {@code call} throw an {@link io.quorate.OwnershipLostException}.
+         *
          * @return the lease for reading
          * @throws io.quorate.OwnershipLostException if this lease is lost
-         * @throws InterruptedException if the thread is interrupted while it waits; the lock is then released
-         * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client;
-         *     the lock is then released
+         * @throws InterruptedException if the thread is interrupted while it waits
+         * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
          */
         LockLease downgrade() throws InterruptedException;
 
         /**
          * Turns this lease into one for reading, without blocking. The future completes on the callback executor of the
-         * client; if it fails, or is completed by other means, the lock is released. See {@link #downgrade()}.
+         * client; if it fails, or is completed by other means, the lock is lost. See {@link #downgrade()}.
          */
         CompletableFuture<LockLease> downgradeAsync();
     }

@@ -28,6 +28,7 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
     private final String what;
     private final TicketLease ticket;
     private final AtomicBoolean downgraded = new AtomicBoolean();
+    private volatile boolean hasDowngradeFailed;
 
     QueueWriteLease(RecipeContext context, String what, TicketLease ticket) {
         super(what + " for writing", ticket);
@@ -42,7 +43,9 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
             return context.await("downgrading " + what, () -> downgrade(Runnable::run));
         } catch (InterruptedException e) {
             // An interrupt before the downgrade begins means that the caller gives up the lock.
-            ticket.closeAsync();
+            if (!downgraded.get()) {
+                ticket.lose(LossCause.DOWNGRADE_FAILED);
+            }
             throw e;
         }
     }
@@ -63,16 +66,18 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
         }
         CompletableFuture<LockLease> result = new CompletableFuture<>();
         result.whenComplete((lease, failure) -> {
-            if (failure != null) {
-                ticket.closeAsync();
+            // The caller may cancel or complete the future, and then has no lease with which to release the ticket.
+            if (!ticket.equals(lease)) {
+                loseInDowngrade();
             }
         });
         ticket.share(TicketNote.ownedBy(context.sessionOptions().ownerName()))
                 .whenComplete((shared, failure) -> CallbackExecutor.complete(completion, () -> {
                     if (failure != null) {
+                        loseInDowngrade();
                         result.completeExceptionally(Failures.of(failure));
-                    } else if (!result.complete(ticket)) {
-                        ticket.closeAsync();
+                    } else {
+                        result.complete(ticket);
                     }
                 }));
         return result;
@@ -80,7 +85,7 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
 
     @Override
     public Lease.State state() {
-        return downgraded.get() ? Lease.State.RELEASED : ticket.state();
+        return downgraded.get() && !isLostInDowngrade() ? Lease.State.RELEASED : ticket.state();
     }
 
     @Override
@@ -90,7 +95,7 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
 
     @Override
     public void ensureHeld() {
-        if (downgraded.get()) {
+        if (downgraded.get() && !isLostInDowngrade()) {
             throw lost();
         }
         ticket.ensureHeld();
@@ -110,7 +115,7 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
     public Subscription onLost(Consumer<LossCause> callback) {
         requireNonNull(callback, "callback");
         return ticket.onLost(cause -> {
-            if (!downgraded.get()) {
+            if (!downgraded.get() || hasDowngradeFailed) {
                 callback.accept(cause);
             }
         });
@@ -136,6 +141,15 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
         if (!downgraded.get()) {
             ticket.closeAsync();
         }
+    }
+
+    private void loseInDowngrade() {
+        hasDowngradeFailed = true;
+        ticket.lose(LossCause.DOWNGRADE_FAILED);
+    }
+
+    private boolean isLostInDowngrade() {
+        return hasDowngradeFailed && !ticket.isHeld();
     }
 
     private OwnershipLostException lost() {

@@ -12,6 +12,8 @@ import io.quorate.recipe.ModelClients;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The lease of a writer, before and after its downgrade. */
 final class WriteLeaseTest extends ModelClients {
@@ -80,6 +82,44 @@ final class WriteLeaseTest extends ModelClients {
 
         assertThat(open("b").readWriteLock(NAME).writeLock().acquire(MINUTE).token())
                 .isGreaterThan(writer.token());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cancelled", "completed", "interrupted", "refused"})
+    void taskWhoseDowngradeFailsReportsTheLoss(String how) {
+        var lock = openAltered().readWriteLock(NAME).writeLock();
+
+        assertThatThrownBy(() -> lock.run(writer -> {
+                    follow("writer", writer);
+                    switch (how) {
+                        case "cancelled" -> writer.downgradeAsync().cancel(false);
+                        case "completed" -> writer.downgradeAsync().complete(null);
+                        case "interrupted" -> {
+                            Thread.currentThread().interrupt();
+                            assertThatThrownBy(writer::downgrade).isInstanceOf(InterruptedException.class);
+                        }
+                        default -> {
+                            refuse("commit");
+                            assertThatThrownBy(writer::downgrade).hasMessageContaining("refused by the test");
+                        }
+                    }
+                }))
+                .isInstanceOf(OwnershipLostException.class)
+                .hasMessageContaining("its downgrade failed or was cancelled");
+
+        settle();
+        assertThat(notified).containsExactly("writer: DOWNGRADE_FAILED");
+    }
+
+    @Test
+    void interruptedSecondDowngradeLeavesTheReaderAlone() throws InterruptedException {
+        WriteLease writer = open("a").readWriteLock(NAME).writeLock().acquire();
+        LockLease reader = writer.downgrade();
+
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(writer::downgrade).isInstanceOf(InterruptedException.class);
+
+        assertThat(reader.isHeld()).isTrue();
     }
 
     private void follow(String who, LockLease lease) {

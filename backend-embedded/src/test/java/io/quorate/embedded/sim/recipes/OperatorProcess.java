@@ -44,7 +44,7 @@ final class OperatorProcess implements ClientProcess.Resident {
     }
 
     /** The operator kills a command that waits this long for one answer. */
-    private static final long PATIENCE_MICROS = 5_000_000;
+    private static final long MAX_WAIT_MICROS = 5_000_000;
 
     private final SimulatedEngine engine;
     private final Runnable step;
@@ -153,7 +153,7 @@ final class OperatorProcess implements ClientProcess.Resident {
 
     private void waitFor(CompletableFuture<?> future) {
         boolean stops = waitsLeft-- == 0;
-        long end = engine.now() + (stops ? engine.random().between(0, 10_000) : PATIENCE_MICROS);
+        long end = engine.now() + (stops ? engine.random().between(0, 10_000) : MAX_WAIT_MICROS);
         try {
             while (!future.isDone() && !process.isDead() && engine.now() < end) {
                 step.run();

@@ -27,7 +27,7 @@ import org.springframework.web.client.RestClient;
 @Gate
 final class TwoClinicsTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(50);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(50);
 
     @AutoClose
     private static final PostgresServer SERVER = PostgresServer.start();
@@ -73,7 +73,7 @@ final class TwoClinicsTest {
             // All requests have read the owner, and wait. They could not if the waiters kept their connections.
             String tickets = "select count(*) from quorate.entries where parent = quorate.parent_of('"
                     + lease.guard().key() + "')";
-            await().atMost(PATIENCE)
+            await().atMost(MAX_WAIT)
                     .untilAsserted(() -> assertThat(SERVER.query(tickets)).isEqualTo("41"));
         }
         for (Future<?> request : requests) {
@@ -91,7 +91,7 @@ final class TwoClinicsTest {
         var other = INSTANCES.get(1).getBean(CircuitBreakerRegistry.class).circuitBreaker("insurer");
         assertThat(cover(0)).isEqualTo("unknown: the call failed");
 
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().atMost(MAX_WAIT).untilAsserted(() -> {
             assertThat(cover(0)).isEqualTo("unknown: the breaker is open");
             assertThat(other.getState()).hasToString("OPEN");
         });

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 final class AbandonedCallsTest {
 
     private static final Duration WHILE = Duration.ofSeconds(2);
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration MAX_WAIT = Duration.ofMillis(500);
 
     /** For a pattern of calls, the pattern of the operations that do not count as their change. */
     private static final Map<String, String> EXEMPT = Map.of(
@@ -154,9 +154,9 @@ final class AbandonedCallsTest {
 
     private static void giveUp(SampleModel model, Exit exit, CompletableFuture<?> future) {
         if (exit == Exit.CANCEL) {
-            model.time().after(PATIENCE, () -> future.cancel(true));
+            model.time().after(MAX_WAIT, () -> future.cancel(true));
         } else if (exit == Exit.OR_TIMEOUT) {
-            model.time().after(PATIENCE, () -> future.completeExceptionally(new TimeoutException()));
+            model.time().after(MAX_WAIT, () -> future.completeExceptionally(new TimeoutException()));
         }
     }
 
@@ -171,7 +171,7 @@ final class AbandonedCallsTest {
 
     private static @Nullable Throwable call(SampleModel model, Exit exit, ThrowingCallable call) {
         // The late interrupt ends the calls that have no timeout.
-        Duration delay = exit == Exit.INTERRUPT ? PATIENCE : Duration.ofMinutes(5);
+        Duration delay = exit == Exit.INTERRUPT ? MAX_WAIT : Duration.ofMinutes(5);
         Subscription interrupt = model.time().after(delay, Thread.currentThread()::interrupt);
         try {
             return catchThrowable(call);
