@@ -9,10 +9,10 @@ public final class ConfigRefusedException extends QuorateException {
 
     private final transient ConfigCheck check;
 
-    ConfigRefusedException(ConfigCheck check) {
+    ConfigRefusedException(String name, ConfigCheck check) {
         super(
                 Outcome.DID_NOT_HAPPEN,
-                "nothing was published: " + check
+                "nothing was published to configuration '" + name + "': " + check
                         + "; correct the update, mark a new key as meant for a later release, or force it",
                 null);
         this.check = check;

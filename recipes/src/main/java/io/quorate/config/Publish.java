@@ -160,7 +160,7 @@ final class Publish {
                 requireSoundCanary(answers);
                 ConfigCheck check = decide(answers);
                 if (!check.isAccepted()) {
-                    throw new ConfigRefusedException(check);
+                    throw new ConfigRefusedException(store.name(), check);
                 }
                 if (!check.silent().isEmpty()) {
                     log.warn("Publishing configuration '{}' without all answers: {}", store.name(), check);

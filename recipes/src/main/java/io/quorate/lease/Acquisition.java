@@ -446,6 +446,6 @@ final class Acquisition<T> {
     private String describeBlockers() {
         return heldHere
                 ? "another lease of this client is ahead; leases are not re-entrant, so share one asJavaLock()"
-                : "others hold it or wait for it";
+                : "others hold it or wait for it; wait longer, or list them with 'quorate who'";
     }
 }

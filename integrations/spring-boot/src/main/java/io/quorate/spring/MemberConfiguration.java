@@ -78,7 +78,7 @@ class MemberConfiguration {
                         "No quorum of members was reached within " + Durations.format(timeout) + ": " + member.status(),
                         member.status().alerts().containsKey(AlertKind.EXCLUDED)
                                 ? "The leader refuses this member. If it is not on the list of members, add it"
-                                        + " with 'quorate member'. If its release is too old, start the newer one."
+                                        + " with 'quorate member add'. If its release is too old, start the newer one."
                                 : "Start the other members, or set quorate.member.start-timeout to a longer time."
                                         + " If they run already, check their addresses, keys and certificates.",
                         null);

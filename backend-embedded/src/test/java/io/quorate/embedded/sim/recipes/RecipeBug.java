@@ -175,9 +175,9 @@ public enum RecipeBug {
     /** An update is published although its caller learns that it was refused. */
     REFUSED_UPDATE_IS_WRITTEN(
             Source.PUBLISH,
-            "throw new ConfigRefusedException(check);",
+            "throw new ConfigRefusedException(store.name(), check);",
             "return write(answers, Optional.of(check))"
-                    + ".thenApply(done -> { throw new ConfigRefusedException(check); });"),
+                    + ".thenApply(done -> { throw new ConfigRefusedException(store.name(), check); });"),
     /** Any update replaces a canary. */
     PUBLISH_PASSES_A_CANARY(Source.PUBLISH, "canary -> !mayEndIt", "canary -> false"),
     /** The next revision gets the number of a withdrawn canary. */
