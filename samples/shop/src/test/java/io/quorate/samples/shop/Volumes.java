@@ -59,6 +59,10 @@ record Volumes(Shell shell, KubernetesApi api) {
         int group = pod.at("/spec/securityContext/fsGroup").asInt(0);
         if (volume.has("secret")) {
             String secret = "secrets/" + volume.at("/secret/secretName").asString();
+            if (!Files.exists(shell.directory().resolve(secret + "/..data"))) {
+                // A manifest may create a pod before its certificate. The kubelet then tries again.
+                throw new IOException(secret + " does not exist yet");
+            }
             String mode = Integer.toOctalString(volume.at("/secret/defaultMode").asInt());
             shell.run("chgrp $2 $1/*; chmod $3 $1/*", secret, group, mode);
             return secret;
