@@ -332,8 +332,10 @@ public abstract class GroupContract extends RecipeContract {
         }
 
         eventually(
-                () -> size(group) == 2
-                        && group.current().members().stream().allMatch(member -> member.joined() > newest),
+                () -> {
+                    var members = group.current().members();
+                    return members.size() == 2 && members.stream().allMatch(member -> member.joined() > newest);
+                },
                 "both have joined again");
         assertThat(owners(group)).containsExactlyInAnyOrder("a", "b");
     }
