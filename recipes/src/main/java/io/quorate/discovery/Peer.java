@@ -111,10 +111,15 @@ final class Peer {
         return instance;
     }
 
-    /** Returns the peer of the latest registration at this address: this one, unless the registration is another. */
-    Peer registered(Instance current) {
+    /**
+     * Returns the peer of the latest registration at this address: this one, unless the registration is another.
+     *
+     * @param afterClose whether this registration may have been closed, although the caller never saw it drain
+     */
+    Peer registered(Instance current, boolean afterClose) {
         if (current.registered() != instance.registered()) {
-            return new Peer(current, instance.draining() && current.registered() < instance.registered());
+            boolean wasClosed = instance.draining() || afterClose;
+            return new Peer(current, wasClosed && current.registered() < instance.registered());
         }
         instance = current;
         missing = false;

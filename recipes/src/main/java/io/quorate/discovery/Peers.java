@@ -124,7 +124,7 @@ final class Peers {
             long now = ticker.nanos();
             registered.forEach((endpoint, instance) -> {
                 Peer known = all.get(endpoint);
-                Peer peer = known == null ? new Peer(instance) : known.registered(instance);
+                Peer peer = known == null ? new Peer(instance) : known.registered(instance, afterClose);
                 all.put(endpoint, peer);
                 if (snapshot.origin() == ServiceSnapshot.Origin.BACKEND) {
                     peer.confirmed();

@@ -248,6 +248,27 @@ abstract class DeploymentContract extends BalancerContract {
         assertThat(payments.view()).isEmpty();
     }
 
+    @Test
+    void callerThatMissedTheDrainKeepsNoPredecessor() {
+        fixture().require(FaultKind.CUT);
+        Quorate caller = open("caller");
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(caller);
+        Session crashed = crashable(1);
+        ServiceRegistration restarted = registration(1, AT_ONCE).start(open("crashing"));
+        listed(payments, 1, 1);
+        Session session = session(caller);
+        fixture().cut(session);
+        eventually(() -> session.state() != SessionState.CONNECTED, "the caller is cut off");
+        await(restarted.closeAsync());
+        fixture().restore(session);
+        eventually(() -> payments.current().instances().size() == 1, "only the old entry is left");
+
+        await(crashed.closeAsync());
+
+        listed(payments);
+        assertThat(payments.view()).isEmpty();
+    }
+
     // ---- the bounds of protections
 
     /** Another service may have got the address, so an answer proves nothing. */
