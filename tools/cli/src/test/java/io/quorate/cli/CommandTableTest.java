@@ -45,6 +45,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,6 +53,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Runs each command as a tired operator would, while an application works. A new command needs a row here. */
 @Gate
+@ExtendWith(EmptyInput.class)
 final class CommandTableTest {
 
     /**

@@ -15,7 +15,6 @@ import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import java.io.BufferedReader;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,11 +27,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The table of the page "Backups and moves": each command against each mistake of an operator. */
 @Timeout(600)
 @Isolated("replaces the standard input")
+@ExtendWith(EmptyInput.class)
 final class TransferMistakesTest {
 
     /** The columns. */
@@ -63,18 +62,6 @@ final class TransferMistakesTest {
 
     @TempDir
     private Path directory = Path.of("set by JUnit");
-
-    private final InputStream input = System.in;
-
-    @BeforeEach
-    void typeNothing() {
-        System.setIn(InputStream.nullInputStream());
-    }
-
-    @AfterEach
-    void restoreInput() {
-        System.setIn(input);
-    }
 
     private static String uriOf(Kind kind) throws Exception {
         if (!URIS.containsKey(kind)) {
