@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,7 +48,7 @@ final class AttributeValues {
     /** Returns whether the database has another value than the session has loaded. */
     boolean isStale(Type type, @Nullable Object loaded, @Nullable Object fresh) {
         if (isUnknown(loaded)
-                || PropertyAccessStrategyBackRefImpl.UNKNOWN.equals(fresh)
+                || Objects.equals(PropertyAccessStrategyBackRefImpl.UNKNOWN, fresh)
                 || (type.isCollectionType() && !Hibernate.isInitialized(loaded))) {
             return false;
         }
@@ -115,7 +116,8 @@ final class AttributeValues {
 
     /** Recognizes the placeholders for a lazy attribute, and for the foreign key of a unidirectional collection. */
     private static boolean isUnknown(@Nullable Object value) {
-        return UNFETCHED_PROPERTY.equals(value) || PropertyAccessStrategyBackRefImpl.UNKNOWN.equals(value);
+        return Objects.equals(UNFETCHED_PROPERTY, value)
+                || Objects.equals(PropertyAccessStrategyBackRefImpl.UNKNOWN, value);
     }
 
     private static IntStream parts(ComponentType component) {

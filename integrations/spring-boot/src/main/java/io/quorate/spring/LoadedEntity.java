@@ -6,6 +6,7 @@ import jakarta.persistence.EntityListeners;
 import jakarta.persistence.PostLoad;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -180,7 +181,7 @@ final class LoadedEntity {
         return newer.keySet().stream()
                 .allMatch(index -> types[index] instanceof BasicType
                         && !isVersion(index)
-                        && !UNFETCHED_PROPERTY.equals(newer.get(index))
+                        && !Objects.equals(UNFETCHED_PROPERTY, newer.get(index))
                         && !isPending(index));
     }
 
