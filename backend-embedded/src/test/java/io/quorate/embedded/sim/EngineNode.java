@@ -14,6 +14,7 @@ import io.quorate.embedded.tree.StateMachine;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.Phase;
+import io.quorate.embedded.zab.RecordType;
 import io.quorate.embedded.zab.RoleName;
 import io.quorate.embedded.zab.ZabPeer;
 import java.util.List;
@@ -467,6 +468,10 @@ final class EngineNode implements ObservedMember {
             written.append(records);
             world.trace(EngineNode.this, "  append " + records);
             if (peer().role() == RoleName.LEADING) {
+                if (records.stream().anyMatch(record -> record.type() == RecordType.MEMBERS)) {
+                    // One event may commit a list and append the next, without a message in between.
+                    noteCommits();
+                }
                 world.proposed(EngineNode.this, records);
             }
         }

@@ -55,7 +55,9 @@ class EngineSimulationTest {
                 304496,
                 7001993,
                 494740152844L,
-                494740510886L
+                494740510886L,
+                685477921320L,
+                685477923894L
             })
     void seedThatOnceFailedPasses(long seed) {
         assertThat(run(seed, new ArrayList<>()).failure()).isNull();
