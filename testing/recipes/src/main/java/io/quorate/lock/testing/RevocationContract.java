@@ -255,8 +255,10 @@ public abstract class RevocationContract extends RecipeContract {
         Quorate a = open("a");
         LockLease lease = await(a.lock(NAME).acquireAsync());
         Quorate b = open("b");
-        await(b.lock(NAME).requestRevocationAsync("please"));
-        assertThat(fixture().audit().sessionEntries()).isEqualTo(2);
+        int asked = await(b.lock(NAME).requestRevocationAsync("please"));
+        assertThat(asked).isOne();
+        // The server that counts may apply the commit later than the one that has answered.
+        eventually(() -> fixture().audit().sessionEntries() == 2, "the request is stored");
         await(b.closeAsync());
 
         eventually(() -> fixture().audit().sessionEntries() == 1, "only the ticket is left");
