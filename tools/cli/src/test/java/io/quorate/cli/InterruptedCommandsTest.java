@@ -91,11 +91,10 @@ final class InterruptedCommandsTest {
     }
 
     static Process start(Path temporary, Object... arguments) throws IOException {
-                // A build in the background ignores INT, and its child processes would inherit that.
+        // A build in the background ignores INT, and its child processes would inherit that.
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "--default-signal=INT",
-
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
