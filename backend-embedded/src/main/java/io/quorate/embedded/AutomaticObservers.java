@@ -124,7 +124,7 @@ final class AutomaticObservers {
                 .toList();
         absences.keySet().retainAll(absent);
         absent.forEach(id -> absences.merge(id, 1L, Long::sum));
-        // The members change one at a time. After a refusal, the next round asks again.
+        // The members change one at a time. If the observer stays, the next round asks again.
         absent.stream()
                 .filter(id -> absences.getOrDefault(id, 0L) > timeoutRounds)
                 .findFirst()

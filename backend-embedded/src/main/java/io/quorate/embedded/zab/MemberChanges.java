@@ -82,12 +82,9 @@ final class MemberChanges {
     void request(long ticket, MemberChange change) {
         MemberList present = members();
         MemberList next = present.after(change);
-        if (next.equals(present)) {
-            // The sender repeats its request until the change is complete.
-            return;
-        }
-        if (!isLastComplete() && lastChange <= peer.readIndex()) {
-            // A follower may have reported the last change as complete, so a refusal would be wrong.
+        if (next.equals(present) || !isLastComplete()) {
+            // The sender repeats its request until the change is complete. It cannot avoid an overlap with the last
+            // change, because the leader also changes the list by itself.
             return;
         }
         String refusal = refusal(present, next, change);
@@ -104,18 +101,18 @@ final class MemberChanges {
         if (change.kind() == MemberChange.Kind.JOIN && ban.isPresent()) {
             return ban.get();
         }
+        // After a recovery several members join. Each of them can be removed, or moved before and after its promotion.
+        boolean movesVoter = change.kind() == MemberChange.Kind.ADD && present.has(id, MemberList.Part.VOTER);
         for (int other : present.members().keySet()) {
-            // After a recovery several members join, and each of them can be moved or removed.
-            if (!present.has(id, MemberList.Part.JOINING) && present.has(other, MemberList.Part.JOINING)) {
+            if (!movesVoter
+                    && !present.has(id, MemberList.Part.JOINING)
+                    && present.has(other, MemberList.Part.JOINING)) {
                 return "member " + other + " is still joining: wait until it votes, or remove it first";
             }
         }
         if (change.kind() == MemberChange.Kind.ADD
-                && next.voters().size() + (present.has(id, MemberList.Part.VOTER) ? 0 : 1) > ZabConfig.MAX_VOTERS) {
+                && next.voters().size() + (movesVoter ? 0 : 1) > ZabConfig.MAX_VOTERS) {
             return "an ensemble has at most " + ZabConfig.MAX_VOTERS + " members that vote: add an observer";
-        }
-        if (!isLastComplete()) {
-            return "another change of the members is not complete: wait for it";
         }
         if (change.kind() == MemberChange.Kind.OBSERVE && present.has(id, MemberList.Part.VOTER)) {
             return "member " + id + " votes: remove it first, then add it as an observer";

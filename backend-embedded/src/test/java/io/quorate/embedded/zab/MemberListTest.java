@@ -72,8 +72,8 @@ class MemberListTest {
     void nextChangeWaitsForTheLastOne() {
         Bench bench = Bench.establishedLeader().step(change(MemberChange.Kind.REMOVE, 1));
         assertThat(logged(bench).voters()).containsExactly(2, 3);
-        bench.step(change(MemberChange.Kind.ADD, 4));
-        assertThat(bench.effects.has("refused another change of the members")).isTrue();
+        bench.clear().step(change(MemberChange.Kind.ADD, 4));
+        assertThat(bench.effects.lines).as("the sender asks again").isEmpty();
         commit(bench, 2).step(change(MemberChange.Kind.ADD, 4)).clear();
         commit(bench, 3).step(change(MemberChange.Kind.ADD, 5));
         assertThat(bench.effects.has("refused member 4 is still joining")).isTrue();
@@ -189,6 +189,26 @@ class MemberListTest {
         commit(bench, 2).receive(5, new Message.Ack(1, 2)).ticks(1);
 
         assertThat(logged(bench).text()).endsWith("5 VOTER a:1 CN=a\n9 BANNED\n");
+    }
+
+    /** After a recovery, the leader promotes members by itself. The operator cannot know how far it has come. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void memberMovesBeforeDuringAndAfterItsPromotion(boolean isLogged, boolean isCommitted) {
+        Bench bench = follow(leaderOf("2 VOTER  \n3 VOTER  \n4 JOINING  \n5 JOINING  \n"), 4, true, 1);
+        if (isLogged) {
+            assertThat(logged(bench.ticks(3)).voters()).contains(4);
+        }
+        if (isCommitted) {
+            commit(bench, 2);
+        }
+
+        Event move = change(MemberChange.Kind.ADD, 4);
+        bench.step(move);
+        commit(bench, isCommitted ? 3 : 2).step(move);
+
+        assertThat(bench.effects.lines).noneMatch(line -> line.startsWith("refused"));
+        assertThat(logged(bench).text()).contains("host:4");
     }
 
     @ParameterizedTest
