@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The lease of a writer. It ends with its ownership, or when the ownership continues as that of a reader. */
 final class QueueWriteLease extends ForwardingLease implements WriteLease {
@@ -28,7 +29,9 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
     private final String what;
     private final TicketLease ticket;
     private final AtomicBoolean downgraded = new AtomicBoolean();
-    private volatile boolean hasDowngradeFailed;
+
+    /** The result of the downgrade. Until it has the ticket, a loss of the ticket is a loss of this lease. */
+    private final CompletableFuture<LockLease> reader = new CompletableFuture<>();
 
     QueueWriteLease(RecipeContext context, String what, TicketLease ticket) {
         super(what + " for writing", ticket);
@@ -64,23 +67,30 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
         if (!downgraded.compareAndSet(false, true)) {
             return CompletableFuture.failedFuture(lost());
         }
-        CompletableFuture<LockLease> result = new CompletableFuture<>();
-        result.whenComplete((lease, failure) -> {
+        reader.whenComplete((lease, failure) -> {
             // The caller may cancel or complete the future, and then has no lease with which to release the ticket.
             if (!ticket.equals(lease)) {
-                loseInDowngrade();
+                ticket.lose(LossCause.DOWNGRADE_FAILED);
             }
         });
         ticket.share(TicketNote.ownedBy(context.sessionOptions().ownerName()))
-                .whenComplete((shared, failure) -> CallbackExecutor.complete(completion, () -> {
-                    if (failure != null) {
-                        loseInDowngrade();
-                        result.completeExceptionally(Failures.of(failure));
-                    } else {
-                        result.complete(ticket);
-                    }
-                }));
-        return result;
+                .whenComplete((shared, failure) -> CallbackExecutor.complete(completion, () -> endDowngrade(failure)));
+        return reader;
+    }
+
+    private void endDowngrade(@Nullable Throwable failure) {
+        try {
+            ticket.ensureHeld();
+        } catch (OwnershipLostException e) {
+            reader.completeExceptionally(e);
+            return;
+        }
+        if (failure == null) {
+            reader.complete(ticket);
+        } else {
+            ticket.lose(LossCause.DOWNGRADE_FAILED);
+            reader.completeExceptionally(Failures.of(failure));
+        }
     }
 
     @Override
@@ -115,7 +125,7 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
     public Subscription onLost(Consumer<LossCause> callback) {
         requireNonNull(callback, "callback");
         return ticket.onLost(cause -> {
-            if (!downgraded.get() || hasDowngradeFailed) {
+            if (!hasBecomeReader()) {
                 callback.accept(cause);
             }
         });
@@ -143,13 +153,12 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
         }
     }
 
-    private void loseInDowngrade() {
-        hasDowngradeFailed = true;
-        ticket.lose(LossCause.DOWNGRADE_FAILED);
+    private boolean hasBecomeReader() {
+        return reader.isDone() && !reader.isCompletedExceptionally() && ticket.equals(reader.join());
     }
 
     private boolean isLostInDowngrade() {
-        return hasDowngradeFailed && !ticket.isHeld();
+        return !ticket.isHeld() && !hasBecomeReader();
     }
 
     private OwnershipLostException lost() {

@@ -11,6 +11,7 @@ import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.recipe.ModelClients;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -109,6 +110,31 @@ final class WriteLeaseTest extends ModelClients {
 
         settle();
         assertThat(notified).containsExactly("writer: DOWNGRADE_FAILED");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void writerLearnsOfALossWhileItsDowngradeWaits(boolean isCommitted) throws InterruptedException {
+        WriteLease writer = openAltered().readWriteLock(NAME).writeLock().acquire();
+        follow("writer", writer);
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        altered.put("commit", call -> () -> {
+            var result = isCommitted ? (CompletableFuture<?>) call.get() : CompletableFuture.failedFuture(refusal());
+            return answer.thenCompose(arrived -> result);
+        });
+        CompletableFuture<LockLease> reader = writer.downgradeAsync();
+        settle();
+
+        Quorate operator = open("b");
+        await(operator.admin()
+                .evict(operator.readWriteLock(NAME).view().holder().orElseThrow()));
+        settle();
+        assertThat(notified).containsExactly("writer: ENTRY_DELETED");
+        assertThat(writer.state()).isEqualTo(Lease.State.LOST);
+
+        answer.complete(null);
+        assertThatThrownBy(() -> await(reader)).isInstanceOf(OwnershipLostException.class);
+        assertThat(writer.state()).isEqualTo(Lease.State.LOST);
     }
 
     @Test
