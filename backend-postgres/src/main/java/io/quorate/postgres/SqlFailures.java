@@ -4,6 +4,7 @@ import io.quorate.AccessDeniedException;
 import io.quorate.BackendUnavailableException;
 import io.quorate.BackendUnavailableException.Reason;
 import io.quorate.QuorateException;
+import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.util.Objects;
@@ -113,6 +114,9 @@ final class SqlFailures {
     }
 
     private static String messageOf(Throwable failure) {
+        if (failure instanceof UnknownHostException) {
+            return "unknown host " + failure.getMessage();
+        }
         ServerErrorMessage fromServer = failure instanceof PSQLException known ? known.getServerErrorMessage() : null;
         String message = fromServer == null ? failure.getMessage() : fromServer.getMessage();
         return message == null ? failure.getClass().getSimpleName() : message;

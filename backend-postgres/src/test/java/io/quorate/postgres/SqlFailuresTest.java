@@ -2,6 +2,7 @@ package io.quorate.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,12 @@ final class SqlFailuresTest {
                 .hasNoCause();
         assertThat(SqlFailures.describe(failure)).isEqualTo("IllegalStateException: refused (SQLSTATE " + state + ")");
         assertThat(SqlFailures.leavesConnectionOpen(failure)).isEqualTo(leavesOpen);
+    }
+
+    @Test
+    void unknownHostIsCalledSo() {
+        assertThat(SqlFailures.describe(new SQLException("No connection", new UnknownHostException("db"))))
+                .isEqualTo("No connection: unknown host db");
     }
 
     @Test

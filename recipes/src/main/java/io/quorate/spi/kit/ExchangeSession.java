@@ -344,6 +344,9 @@ final class ExchangeSession implements Session {
             return;
         }
         boolean gap = state() == SessionState.SUSPENDED;
+        if (gap) {
+            log.info("Session {} is connected again", id);
+        }
         renewed(sentNanos);
         if (exchange.maintenance()) {
             isMaintenanceDue = false;

@@ -59,7 +59,7 @@ final class JobCommand implements Runnable {
                 row.put(
                         "last",
                         job.runs().stream()
-                                .filter(run -> run.outcome() != Outcome.RUNNING)
+                                .filter(run -> run.outcome() != Outcome.RUNNING && run.outcome() != Outcome.SKIPPED)
                                 .findFirst()
                                 .map(JobCommand::outcome)
                                 .orElse(""));

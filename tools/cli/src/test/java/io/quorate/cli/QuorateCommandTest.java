@@ -268,6 +268,28 @@ final class QuorateCommandTest {
     }
 
     @Test
+    void skippedDueTimesDoNotHideAFailedRun() throws Exception {
+        client.scheduledJob("slow", Schedule.every(Duration.ofSeconds(1)), run -> {
+                    await().atMost(WAIT_LIMIT)
+                            .until(() -> Instant.now().isAfter(run.dueAt().plusSeconds(1)));
+                    throw new IllegalStateException("timeout");
+                })
+                .start();
+        try (Watcher<JobSnapshot> job = client.watchJob("slow")) {
+            job.await(
+                    state -> state.runs().stream()
+                            .map(JobSnapshot.Run::outcome)
+                            .toList()
+                            .containsAll(List.of(JobSnapshot.Outcome.FAILED, JobSnapshot.Outcome.SKIPPED)),
+                    WAIT_LIMIT);
+        }
+
+        assertThat(runHere("job", "list")).isZero();
+
+        assertThat(out).contains("failed").doesNotContain("skipped");
+    }
+
+    @Test
     void jobIsShownPausedRunAndResumed() throws Exception {
         CountDownLatch ran = new CountDownLatch(1);
         client.scheduledJob(
