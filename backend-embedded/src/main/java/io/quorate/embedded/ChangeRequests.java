@@ -67,6 +67,12 @@ final class ChangeRequests {
         @Nullable
         CompletableFuture<MemberChange> prepared;
 
+        /** The members against which the change was checked. */
+        MemberList preparedFor = MemberList.UNCHANGED;
+
+        /** How many more ticks a new request waits for an excluded member, which may just have been added again. */
+        int excludedTicks = EXCLUDED_TIMEOUT_TICKS;
+
         final CompletableFuture<Void> done = new CompletableFuture<>();
 
         /** Whether the committed list has the new member, which does not vote yet. */
@@ -94,6 +100,7 @@ final class ChangeRequests {
     }
 
     private static final int RECORD_TIMEOUT_TICKS = 20 * Host.TICKS_PER_ELECTION;
+    private static final int EXCLUDED_TIMEOUT_TICKS = 5 * Host.TICKS_PER_ELECTION;
 
     private final Queue<Pending> all = new ConcurrentLinkedQueue<>();
 
@@ -123,20 +130,36 @@ final class ChangeRequests {
             fail(new IllegalStateException("member " + member.id() + " has halted: look at its status"));
         } else if (member.isServing()) {
             all.forEach(request -> prepareAndAsk(member, request));
+        } else if (!all.isEmpty()) {
+            member.alerts().exclusion().ifPresent(this::failWhileExcluded);
+        }
+    }
+
+    /** A request that stayed would change the ensemble when its member returns, perhaps days later. */
+    private void failWhileExcluded(String reason) {
+        for (Pending request : all) {
+            if (request.prepared != null || request.excludedTicks-- <= 0) {
+                fail(request, reason + ". Check the list of members, and use another member for this change");
+            }
         }
     }
 
     private void prepareAndAsk(Member member, Pending request) {
-        if (request.prepared == null) {
-            request.prepared = request.asked.preparation().prepare(member.members());
-        }
+        CompletableFuture<MemberChange> prepared =
+                request.prepared == null ? prepare(member, request) : request.prepared;
         try {
-            if (request.prepared.isDone()) {
-                ask(member, request, request.prepared.join());
+            if (prepared.isDone()) {
+                ask(member, request, prepared.join());
             }
         } catch (CompletionException e) {
             fail(request, String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage()));
         }
+    }
+
+    private static CompletableFuture<MemberChange> prepare(Member member, Pending request) {
+        request.preparedFor = member.members();
+        request.prepared = request.asked.preparation().prepare(request.preparedFor);
+        return request.prepared;
     }
 
     private void ask(Member member, Pending request, MemberChange change) {
@@ -157,7 +180,12 @@ final class ChangeRequests {
         } else if (request.begun) {
             // To ask again would undo what another caller has asked for since.
             fail(request, "member " + change.member() + " was removed or moved before it could vote");
-        } else if (request.ticks-- <= 0) {
+        } else if (request.ticks > 0) {
+            request.ticks--;
+        } else if (!request.preparedFor.equals(member.members())) {
+            // Another change came first. It may have taken the address, or added the same member elsewhere.
+            prepare(member, request);
+        } else {
             request.ticks = Host.TICKS_PER_ELECTION;
             request.before = member.members();
             member.requireServing().changeMembers(change, reason -> fail(request, reason));

@@ -471,8 +471,8 @@ public final class EnsembleMember implements AutoCloseable {
      * unless it answers at the new address.
      *
      * <p>The members change one at a time. The future fails with an {@link IllegalStateException} that says what to do
-     * if another new member does not vote yet, if this change would stop the ensemble, or if this member is an
-     * observer. While there is no quorum, it waits.
+     * if another new member does not vote yet, if this change would stop the ensemble, or if this member is an observer
+     * or was removed. While there is no quorum, it waits.
      *
      * @param id the smallest free one
      * @param address {@code host:port} or {@code [IPv6]:port}; empty if the ensemble or the configurations of all

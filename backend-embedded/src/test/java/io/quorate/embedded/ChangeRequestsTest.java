@@ -101,6 +101,48 @@ final class ChangeRequestsTest {
     }
 
     @Test
+    void requestIsCheckedAgainAfterAnotherChange() {
+        CompletableFuture<MemberChange> firstCheck = new CompletableFuture<>();
+        ChangeRequests.Preparation check = present -> present.members().containsKey(5)
+                ? CompletableFuture.failedFuture(new IllegalStateException("the address of member 5"))
+                : firstCheck;
+        CompletableFuture<Void> change =
+                requests.add(new ChangeRequests.Request(log, "test", check), eventLoops.open("change"));
+        rounds(1);
+
+        ensemble.change(2, MemberChange.Kind.OBSERVE, 5);
+        rounds(1);
+        firstCheck.complete(OBSERVE);
+        rounds(2);
+
+        assertFailed(change, "the address of member 5");
+        assertThat(member.members().members()).doesNotContainKey(4);
+    }
+
+    @Test
+    void requestsOfARemovedMemberFailAndDoNotRunLater() {
+        CompletableFuture<MemberChange> check = new CompletableFuture<>();
+        CompletableFuture<Void> earlier =
+                requests.add(new ChangeRequests.Request(log, "test", present -> check), eventLoops.open("change"));
+        rounds(1);
+        ensemble.change(2, MemberChange.Kind.BAN, 1);
+        rounds(3);
+        assertFailed(earlier, "an operator has removed member 1");
+        CompletableFuture<Void> later = ask(OBSERVE);
+        rounds(6);
+        assertFailed(later, "an operator has removed member 1");
+
+        check.complete(OBSERVE);
+        ensemble.change(2, MemberChange.Kind.ADD, 1);
+        rounds(10);
+        assertThat(member.members()).hasToString("[1, 2, 3]");
+
+        CompletableFuture<Void> afterItsReturn = ask(OBSERVE);
+        rounds(1);
+        assertThat(afterItsReturn).isCompleted();
+    }
+
+    @Test
     void requestWaitsForItsCheckAndFailsWithIt() {
         CompletableFuture<MemberChange> check = new CompletableFuture<>();
         CompletableFuture<Void> change =
