@@ -237,7 +237,9 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
                 throw new StartException(
                         "The import " + codec.location() + " has no valid revision: " + reason,
                         watcher.isConnected()
-                                ? "Publish one, give the property a default, or put optional: before the import."
+                                ? "If the application's own settings have the wrong value, correct it there."
+                                        + " Otherwise publish a valid revision, give the property a default,"
+                                        + " or put optional: before the import."
                                 : "Start the backend, give the import a last-good-file, or put optional: before it.",
                         null);
             }

@@ -111,6 +111,7 @@ public final class QuorateAutoConfiguration {
             ObjectProvider<QuorateListener> listeners,
             ObjectProvider<LoggingSystem> logging)
             throws InterruptedException {
+        UnknownProperties.refuse(environment);
         // A test that replaces the backend still has the properties of production.
         if (properties.postgres().isSet()
                 && !beans.containsBean(PostgresConfiguration.BACKEND)

@@ -93,6 +93,24 @@ final class QuorateAutoConfigurationTest {
     }
 
     @Test
+    void unknownPropertiesFailAtStartupWithoutTheirValues() {
+        embedded.withPropertyValues("quorate.namspace=secret", "quorate.postgres.shema=a", "quorate.breaker.a.b=1")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContaining("quorate.breaker.a.b, quorate.namspace, quorate.postgres.shema")
+                        .hasMessageNotContaining("secret"));
+    }
+
+    @Test
+    void otherSpellingsAndPropertiesOfOtherModulesAreAccepted() {
+        embedded.withPropertyValues(
+                        "quorate.ownerName=a", "quorate.discovery.enabled=false", "quorate.resilience4j.enabled=false")
+                .withSystemProperties("quorate.version=1")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
     void defaultsAreThoseOfTheClient() {
         try (Quorate plain = Quorate.builder().openLazily("embedded:")) {
             RecipeContext defaults = plain.context();
