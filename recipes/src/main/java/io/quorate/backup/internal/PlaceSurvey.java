@@ -90,7 +90,9 @@ public final class PlaceSurvey {
                     return place.handle((found, failure) -> true)
                             .thenCompose(done -> root.closeAsync())
                             .thenCompose(closed -> place);
-                });
+                })
+                // If the caller could cancel the stage above, nothing would close the second session.
+                .copy();
     }
 
     /** Reads through a session without a namespace. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Admin;
 import io.quorate.spi.Place;
 import io.quorate.spi.testing.VirtualTime;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -63,6 +64,16 @@ final class PlaceSurveyTest {
 
         site.client("idle", "/", site.withPath("/shop"));
         assertThat(time.await(admin.place()).isUsed()).isTrue();
+    }
+
+    @Test
+    void abandonedSurveyClosesItsSecondSession() {
+        Admin admin = site.client("tool", "/shop").admin();
+
+        admin.place().cancel(false);
+        time.advance(Duration.ofSeconds(1));
+
+        assertThat(time.await(admin.place()).otherSessions()).isZero();
     }
 
     @Test
