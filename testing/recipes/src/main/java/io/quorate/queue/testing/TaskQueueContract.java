@@ -507,6 +507,8 @@ public abstract class TaskQueueContract extends RecipeContract {
         TaskLease old = take(queue);
         CompletableFuture<TaskLease> next = queue.takeAsync();
 
+        // If a tool deletes the ticket before the task, the waiting consumer may rightly take the task in between.
+        fixture().deleteRaw(await(queue.viewAsync()).taken().get(0).key());
         try {
             fixture().deleteRaw(ROOT);
         } catch (IllegalStateException e) {
