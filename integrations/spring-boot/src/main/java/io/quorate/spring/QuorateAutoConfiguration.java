@@ -6,11 +6,13 @@ import io.quorate.Quorate;
 import io.quorate.QuorateListener;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
+import io.quorate.spi.SessionOptions;
 import io.quorate.spring.QuorateProperties.Start;
 import jakarta.validation.Validator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -133,10 +135,23 @@ public final class QuorateAutoConfiguration {
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         listeners.orderedStream().forEach(builder::listener);
         BackendChoice.report(backend, namespace == null ? "/" : namespace, sourceOf(backend, beans, environment));
-        if (properties.start() == Start.LAZILY) {
-            return builder.openLazily(backend);
+        try {
+            return properties.start() == Start.LAZILY
+                    ? builder.openLazily(backend)
+                    : openQuietly(builder, backend, logging.getIfAvailable());
+        } catch (IllegalArgumentException e) {
+            // This check cannot come first, because a customizer may replace the timeout with one that is valid.
+            SessionOptions session = SessionOptions.builder("any")
+                    .timeout(properties.sessionTimeout())
+                    .build();
+            apply("quorate.session-timeout", () -> backend.capabilities().check(session));
+            throw e;
         }
-        QuietStart quiet = new QuietStart(logging.getIfAvailable());
+    }
+
+    private static Quorate openQuietly(Quorate.Builder builder, Backend backend, @Nullable LoggingSystem logging)
+            throws InterruptedException {
+        QuietStart quiet = new QuietStart(logging);
         Quorate opened = builder.open(backend);
         quiet.end();
         return opened;

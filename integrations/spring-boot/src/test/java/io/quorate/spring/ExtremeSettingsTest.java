@@ -210,8 +210,11 @@ final class ExtremeSettingsTest {
 
     private static void checkClient(String name, String value) throws Exception {
         try (BareApplication application = new BareApplication(Reminder.class).with(name, value)) {
-            if (starts(name.substring("quorate".length()), application::refresh)) {
+            Throwable failure = catchThrowable(application::refresh);
+            if (failure == null) {
                 use(application);
+            } else {
+                assertThat(chainOf(failure)).contains(name);
             }
         }
     }
@@ -234,17 +237,18 @@ final class ExtremeSettingsTest {
         starts(name.substring("quorate.member".length()), () -> MemberOptions.from(MemberSettings.of(environment)));
     }
 
-    /** Returns whether a step of the startup succeeds. If it fails, a message must name the property. */
-    private static boolean starts(String name, ThrowingCallable step) {
+    /** Runs a step of the startup. If it fails, a message must name the property. */
+    private static void starts(String name, ThrowingCallable step) {
         Throwable failure = catchThrowable(step);
         if (failure != null) {
-            assertNames(
-                    Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                            .toList()
-                            .toString(),
-                    name);
+            assertNames(chainOf(failure), name);
         }
-        return failure == null;
+    }
+
+    private static String chainOf(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .toList()
+                .toString();
     }
 
     private static void assertNames(String message, String name) {
