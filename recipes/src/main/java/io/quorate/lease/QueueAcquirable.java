@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
-import io.quorate.internal.LockHook;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.RecipeContext;
 import java.time.Duration;
@@ -35,8 +34,7 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
 
     @Override
     public L acquire() throws InterruptedException {
-        Runnable afterGrant = beforeWaiting();
-        return granted(context.awaitForever(waiting(Runnable::run)::begin), afterGrant);
+        return context.awaitForever(waiting(Runnable::run)::begin);
     }
 
     @Override
@@ -44,22 +42,7 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
         requireNonNull(atMost, "atMost");
         context.ensureNotInEventLoop();
         ensureTimeToTry(atMost);
-        Runnable afterGrant = beforeWaiting();
-        return granted(within(atMost, waiting(Runnable::run), "acquiring "), afterGrant);
-    }
-
-    private Runnable beforeWaiting() {
-        return context.shared(LockHook.class, client -> new LockHook()).beforeWaiting();
-    }
-
-    private L granted(L lease, Runnable afterGrant) {
-        try {
-            afterGrant.run();
-            return lease;
-        } catch (Throwable e) {
-            lease.close();
-            throw e;
-        }
+        return within(atMost, waiting(Runnable::run), "acquiring ");
     }
 
     private void ensureTimeToTry(Duration atMost) {
@@ -74,9 +57,7 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
 
     @Override
     public Optional<L> tryAcquire() throws InterruptedException {
-        Runnable afterGrant = beforeWaiting();
-        return within(context.operationTimeout(), trying(Runnable::run), "trying to acquire ")
-                .map(lease -> granted(lease, afterGrant));
+        return within(context.operationTimeout(), trying(Runnable::run), "trying to acquire ");
     }
 
     @Override

@@ -7,11 +7,15 @@ import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -125,6 +129,10 @@ public final class CurrentLease {
         private final Thread thread = Thread.currentThread();
         private final Lease lease;
         private final @Nullable Key lock;
+
+        /** The JPA objects that the thread had loaded before it got this lease, but after its older leases. */
+        private final Set<Object> readBefore = Collections.newSetFromMap(new IdentityHashMap<>(0));
+
         private boolean running = true;
         private @Nullable AsyncWork work;
 
@@ -135,6 +143,26 @@ public final class CurrentLease {
 
         Lease lease() {
             return lease;
+        }
+
+        /**
+         * Returns a test of whether the thread had loaded an entity or a collection before it got the lease. The call
+         * that has acquired the lease records all that it tests, for later calls that share the lease.
+         */
+        Predicate<Object> readBeforeLock() {
+            Set<Object> known = Collections.newSetFromMap(new IdentityHashMap<>());
+            for (Hold hold : ofThisThread().toList()) {
+                known.addAll(hold.readBefore);
+                if (hold != this && hold.lease.equals(lease)) {
+                    return known::contains;
+                }
+            }
+            return loaded -> !known.add(loaded) || readBefore.add(loaded);
+        }
+
+        /** Notes that the thread has refreshed an entity under all its leases. */
+        void readAgain(Object entity) {
+            ofThisThread().forEach(hold -> hold.readBefore.remove(entity));
         }
 
         void methodReturned() {

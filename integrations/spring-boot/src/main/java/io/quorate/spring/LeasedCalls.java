@@ -1,15 +1,11 @@
 package io.quorate.spring;
 
-import io.quorate.Quorate;
-import io.quorate.Subscription;
-import io.quorate.internal.LockHook;
 import io.quorate.job.JobRun;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import java.lang.reflect.Method;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
@@ -21,7 +17,6 @@ import org.springframework.util.ClassUtils;
 /** Connects the lease of a call to its parameters, and to transactions if the application has them. */
 final class LeasedCalls {
 
-    private final Set<Thread> acquiring = ConcurrentHashMap.newKeySet();
     private final CurrentLease current;
     private final @Nullable Transactions transactions;
 
@@ -60,23 +55,18 @@ final class LeasedCalls {
         return current;
     }
 
-    /** Lets each thread read current data under a blocking lock of a client, also under one that it takes by hand. */
-    void refreshReadsUnderLocksOf(Quorate client) {
-        client.context()
-                .shared(LockHook.class, context -> new LockHook())
-                .set(() -> acquiring.contains(Thread.currentThread()) ? () -> {} : beforeLock(null, new Object[0]));
+    /** Called before a thread waits for the lock of a method. */
+    void beforeLock(Method method) {
+        if (transactions != null) {
+            transactions.beforeLock(method);
+        }
     }
 
-    /** Called before a thread waits for a lock. The same thread runs the result once it has the lock. */
-    Runnable beforeLock(@Nullable Method method, @Nullable Object[] arguments) {
-        return transactions == null ? () -> {} : transactions.beforeLock(method, arguments);
-    }
-
-    /** Notes that this thread has called {@link #beforeLock} itself, until the result is closed. */
-    Subscription bypassHook() {
-        Thread thread = Thread.currentThread();
-        acquiring.add(thread);
-        return () -> acquiring.remove(thread);
+    /** Runs a method that has its lock. */
+    @Nullable
+    Object proceedLocked(MethodInvocation call, Method method, CurrentLease.Hold hold) throws Throwable {
+        pass(hold.lease(), method, call.getArguments());
+        return transactions == null ? call.proceed() : transactions.reads().guard(method, hold, call);
     }
 
     /** Called when a method has ended. Runs the release after the caller's transaction, or at once if there is none. */

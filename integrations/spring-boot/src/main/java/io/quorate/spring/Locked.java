@@ -13,9 +13,9 @@ import java.lang.annotation.Target;
  * has ended. A transaction whose lock is lost rolls back with {@link io.quorate.OwnershipLostException}. On the
  * PostgreSQL backend, the server checks the lock inside the commit.
  *
- * <p>The method reads current data: once it has the lock, the call refreshes the JPA entities that its request or
- * transaction has loaded. If that is impossible, it throws Spring's {@code ConcurrencyFailureException} and the method
- * does not run.
+ * <p>The lock does not change what JPA does, so an entity that the caller has read before the lock may be stale. If the
+ * method changes such an entity and it has no version, the call throws Spring's {@code ConcurrencyFailureException},
+ * and its transaction rolls back. Load the entity inside the method.
  *
  * <p>A parameter of type {@link io.quorate.lease.LockLease} receives the lease, in place of the caller's argument.
  * {@link CurrentLease} also returns it. A nested call for the same name on the same thread shares the lease.

@@ -4,7 +4,6 @@ import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
@@ -90,9 +89,8 @@ final class LockedMethod implements MethodInterceptor {
         Key key = RecipeKeys.ofAnyName(quorate.context(), DistributedLock.ROOT, name);
         Optional<? extends Lease> held = calls.current().ofLock(key);
         held.ifPresent(Lease::ensureHeld);
-        Runnable refreshReads = () -> {};
         if (held.isEmpty()) {
-            refreshReads = calls.beforeLock(method, call.getArguments());
+            calls.beforeLock(method);
             held = acquire(quorate, name);
         }
         if (held.isEmpty()) {
@@ -101,8 +99,7 @@ final class LockedMethod implements MethodInterceptor {
         LockLease lease = (LockLease) held.get();
         CurrentLease.Hold hold = calls.current().hold(lease, key);
         try {
-            refreshReads.run();
-            return LeasedCalls.proceed(call, method, lease);
+            return calls.proceedLocked(call, method, hold);
         } finally {
             calls.afterTransaction(method, hold, () -> {
                 if (hold.end()) {
@@ -120,8 +117,7 @@ final class LockedMethod implements MethodInterceptor {
     }
 
     private Optional<LockLease> acquire(Quorate quorate, String name) throws InterruptedException {
-        Subscription bypass = calls.bypassHook();
-        try (bypass) {
+        try {
             return waitTime.isZero() ? quorate.lock(name).tryAcquire() : waitFor(quorate, quorate.lock(name));
         } catch (InterruptedException e) {
             if (ReflectionUtils.declaresException(method, InterruptedException.class)) {

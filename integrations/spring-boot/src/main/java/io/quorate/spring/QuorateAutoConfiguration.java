@@ -211,7 +211,6 @@ public final class QuorateAutoConfiguration {
             ConfigurableListableBeanFactory beans,
             AnnotatedMethods methods,
             QuorateProperties properties) {
-        methods.calls().refreshReadsUnderLocksOf(quorate);
         return new RecipeLifecycle(quorate, beans, methods, properties);
     }
 

@@ -38,14 +38,16 @@ final class Transactions {
         return advisor.getAdvice() instanceof TransactionInterceptor;
     }
 
-    /** Prepares the thread to wait for a lock. Returns the action that refreshes its earlier reads under the lock. */
-    Runnable beforeLock(@Nullable Method method, @Nullable Object[] arguments) {
-        if (method != null
-                && TransactionSynchronizationManager.isActualTransactionActive()
-                && !suspendsTransaction(method)) {
+    /** Called before the thread waits for a lock. */
+    void beforeLock(Method method) {
+        if (TransactionSynchronizationManager.isActualTransactionActive() && !suspendsTransaction(method)) {
             reads.requireNoSnapshot(method);
         }
-        return reads.beforeLock(method, arguments);
+        reads.beforeLock(method);
+    }
+
+    EarlierReads reads() {
+        return reads;
     }
 
     /** Runs an action after the caller's transaction. Returns false if the method took part in none. */
@@ -107,9 +109,6 @@ final class Transactions {
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
             if (failure == null && transaction.isNewTransaction()) {
                 open.begun(manager, transaction);
-                if (!current.all().isEmpty()) {
-                    reads.bypassSharedCaches();
-                }
             }
         }
 
@@ -128,6 +127,7 @@ final class Transactions {
         public void beforeCommit(TransactionExecution transaction) {
             List<Lease> leases = current.all();
             if (!leases.isEmpty() && transaction.isNewTransaction() && !transaction.isReadOnly()) {
+                reads.beforeCommit();
                 leases.forEach(Lease::ensureHeld);
                 fence.accept(leases);
             }

@@ -10,7 +10,6 @@ import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
-import io.quorate.internal.LockHook;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedSemaphore;
@@ -175,23 +174,6 @@ final class AcquirableTest extends ModelClients {
         await(client.closeAsync());
 
         assertThat(held).containsOnly(false);
-    }
-
-    @Test
-    void hookThatRefusesAGrantReleasesIt() throws InterruptedException {
-        Quorate client = open("a");
-        DistributedLock lock = client.lock(NAME);
-        RuntimeException refusal = new IllegalStateException("the transaction began too early");
-        client.context().shared(LockHook.class, context -> new LockHook()).set(() -> () -> {
-            throw refusal;
-        });
-
-        assertThatThrownBy(lock::tryAcquire).isSameAs(refusal);
-        assertThatThrownBy(() -> lock.acquire(SECOND)).isSameAs(refusal);
-        assertThatThrownBy(lock::acquire).isSameAs(refusal);
-
-        settle();
-        assertThat(lock.view().all()).isEmpty();
     }
 
     @Test

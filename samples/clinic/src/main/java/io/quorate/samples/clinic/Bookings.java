@@ -17,6 +17,6 @@ class Bookings {
     @Locked(value = "owners/#{#ownerId}", waitTime = "60s")
     @Transactional
     public void book(long ownerId) {
-        owners.findById(ownerId).orElseThrow().addVisit();
+        owners.findById(ownerId).ifPresent(Owner::addVisit);
     }
 }

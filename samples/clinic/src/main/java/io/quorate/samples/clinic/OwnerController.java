@@ -10,7 +10,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 
-/** Relies on open-in-view, Spring Boot's default: it loads an owner before the lock, and the visits after it. */
+/** Relies on open-in-view, Spring Boot's default: it loads an owner's visits after the transaction. */
 @RestController
 class OwnerController {
 
@@ -44,9 +44,8 @@ class OwnerController {
 
     @PostMapping("/owners/{id}/visits")
     OwnerView book(@PathVariable long id) {
-        Owner owner = find(id);
         bookings.book(id);
-        return OwnerView.of(owner);
+        return show(id);
     }
 
     @GetMapping("/owners/{id}/cover")

@@ -70,7 +70,7 @@ final class TwoClinicsTest {
                 requests.add(threads.submit(() ->
                         client.post().uri("/" + owner + "/visits").retrieve().body(String.class)));
             }
-            // All requests have read the owner, and wait. They could not if the waiters kept their connections.
+            // All requests wait. They could not if a waiter needed a connection.
             String tickets = "select count(*) from quorate.entries where parent = quorate.parent_of('"
                     + lease.guard().key() + "')";
             await().atMost(MAX_WAIT)
