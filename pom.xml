@@ -99,6 +99,7 @@
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.42.0</errorprone.version>
     <guava.version>33.8.0-jre</guava.version>
+    <druid.version>1.2.28</druid.version>
     <hikari.version>7.1.0</hikari.version>
     <jackson2.version>2.23.1</jackson2.version>
     <jackson3.version>3.3.1</jackson3.version>
@@ -238,6 +239,11 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.alibaba</groupId>
+        <artifactId>druid</artifactId>
+        <version>${druid.version}</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>

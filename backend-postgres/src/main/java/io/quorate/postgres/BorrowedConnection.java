@@ -105,9 +105,18 @@ final class BorrowedConnection implements AutoCloseable {
         connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
     }
 
+    /** Returns the connection for statements. It is the driver's, because a pool's SQL filter may refuse them. */
+    private Connection lentDriver() throws SQLException {
+        // A pool that has reclaimed the connection may have lent its socket to the application.
+        if (connection.isClosed()) {
+            throw new SQLException("the connection is closed", "08003");
+        }
+        return driver;
+    }
+
     /** Returns a statement that the server does not keep, because a pooler may send the next one to another process. */
     PreparedStatement prepare(String sql, @Nullable Object... arguments) throws SQLException {
-        PreparedStatement statement = connection.prepareStatement(sql);
+        PreparedStatement statement = lentDriver().prepareStatement(sql);
         statement.unwrap(PGStatement.class).setPrepareThreshold(0);
         for (int i = 0; i < arguments.length; i++) {
             statement.setObject(i + 1, arguments[i]);
@@ -144,7 +153,7 @@ final class BorrowedConnection implements AutoCloseable {
 
     /** Runs statements whose results do not matter. */
     void execute(String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
+        try (Statement statement = lentDriver().createStatement()) {
             statement.unwrap(PGStatement.class).setPrepareThreshold(0);
             watchdog.within(timeout, () -> statement.execute(sql));
         }

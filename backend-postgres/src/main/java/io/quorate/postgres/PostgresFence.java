@@ -108,37 +108,47 @@ public final class PostgresFence {
     }
 
     /**
-     * Protects the connection's current transaction, with one round trip on the calling thread. Call it anywhere in the
-     * transaction. A rollback to a savepoint from before the call takes the protection back. After {@code SET ROLE},
-     * either that role or the login role needs the rights to Quorate's schema. The transaction keeps its role.
+     * Protects the connection's current transaction. Call it anywhere in the transaction. A rollback to a savepoint
+     * from before the call takes the protection back. After {@code SET ROLE}, either that role or the login role needs
+     * the rights to Quorate's schema. The transaction keeps its role.
+     *
+     * <p>It takes one round trip on the calling thread. Beginning a pool's transaction adds one, and so does the
+     * driver's {@code autosave=always}. If it throws, the transaction cannot commit; roll it back. With
+     * {@code autosave=always}, it has then lost its savepoints, too.
      *
      * <p>If the lease ends later, the commit fails with an exception that {@link #isRefusal} recognizes. Above
      * {@code READ COMMITTED} it fails with the serialization failure 40001 instead.
      *
-     * @throws OwnershipLostException if the lease has ended. The transaction then cannot commit; roll it back
+     * @throws OwnershipLostException if the lease has ended
      * @throws IllegalArgumentException if the connection is in auto-commit mode, or leads to a standby or to another
      *     database than that of the backend
      * @throws SQLException if the statement fails for another reason
      */
     public void protect(Connection connection, Lease lease) throws SQLException {
+        if (!connection.isWrapperFor(PGConnection.class)) {
+            throw new IllegalArgumentException("the connection does not lead to PostgreSQL's JDBC driver; use the"
+                    + " database of the backend, and " + SqlFailures.ALLOW_UNWRAP);
+        }
+        ApplicationTransaction.run(connection, driver -> {
+            protectOn(driver, lease);
+            return true;
+        });
+    }
+
+    private void protectOn(Connection driver, Lease lease) throws SQLException {
         requireNonNull(lease, "lease");
         Session session = client.openSession();
         SessionConnection backend = session == null ? null : connectionOf(session);
-        if (!connection.isWrapperFor(PGConnection.class)) {
-            throw new IllegalArgumentException(
-                    "the connection does not lead to PostgreSQL; use the database of the backend");
-        }
-        if (connection.getAutoCommit()) {
+        if (driver.getAutoCommit()) {
             throw new IllegalArgumentException("the connection is in auto-commit mode, so there is no transaction to"
                     + " protect; call setAutoCommit(false) first");
         }
         if (session == null || backend == null || !lease.isHeld()) {
-            spoil(connection);
             lease.ensureHeld();
             throw lost(lease);
         }
         try {
-            registerCheck(connection, backend, session, lease.guard());
+            registerCheck(driver, backend, session, lease.guard());
         } catch (SQLException e) {
             switch (SqlFailures.stateOf(e)) {
                 case SqlFailures.LEASE_ENDED -> throw lost(lease);
@@ -166,22 +176,30 @@ public final class PostgresFence {
     /**
      * Protects the transaction like {@link #protect} if it runs in the backend's database. In any other database, only
      * the client checks the lease, and the transaction stays usable. Use it if connections lead to several databases.
-     * It takes up to three round trips on the calling thread.
+     * It takes two more round trips.
      *
      * @return whether the transaction is protected
      * @throws OwnershipLostException if the lease has ended; roll the transaction back
      * @throws SQLException if a statement fails for another reason
      */
     public boolean protectIfSameDatabase(Connection connection, Lease lease) throws SQLException {
-        Session session = client.openSession();
-        if (!"PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())
-                || (session != null
-                        && !leadsTo(connection, connectionOf(session).origin()))) {
+        if (!connection.isWrapperFor(PGConnection.class)) {
+            if ("PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
+                throw new IllegalArgumentException(
+                        "the connection hides PostgreSQL's JDBC driver; " + SqlFailures.ALLOW_UNWRAP);
+            }
             lease.ensureHeld();
             return false;
         }
-        protect(connection, lease);
-        return true;
+        return ApplicationTransaction.run(connection, driver -> {
+            Session session = client.openSession();
+            if (session != null && !leadsTo(driver, connectionOf(session).origin())) {
+                lease.ensureHeld();
+                return false;
+            }
+            protectOn(driver, lease);
+            return true;
+        });
     }
 
     /** Asks for the server last, because products that imitate PostgreSQL lack that function. */
@@ -221,18 +239,6 @@ public final class PostgresFence {
                 statement.setString(4, Long.toString(idleTimeout.toMillis()));
             }
             statement.execute();
-        }
-    }
-
-    /** Makes the transaction fail, so that it does not commit even if the caller ignores the exception. */
-    private static void spoil(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("do $$ begin raise 'the lease that protects this transaction has ended' using errcode = '"
-                    + SqlFailures.LEASE_ENDED + "'; end $$");
-        } catch (SQLException e) {
-            if (!isRefusal(e)) {
-                throw e;
-            }
         }
     }
 

@@ -36,6 +36,9 @@ final class SqlFailures {
     static final String NOT_REPLICATED = "QR021";
     static final String NO_CONNECTION = "QR029";
 
+    static final String ALLOW_UNWRAP =
+            "let the pool unwrap the driver's connection (in Druid's wall filter, set wrapAllow to true)";
+
     private static final Pattern PASSWORD = Pattern.compile("(?i)(?<=password=)[^&\\s]+|(?<=://)[^/\\s]*(?=@)");
     private static final int MAX_CAUSES = 10;
 
@@ -68,7 +71,8 @@ final class SqlFailures {
                 unavailable(
                         Reason.UNREACHABLE,
                         "the data source leads to " + failure.getMessage()
-                                + "; this backend needs PostgreSQL and its JDBC driver");
+                                + "; this backend needs PostgreSQL and its JDBC driver"
+                                + ("PostgreSQL".equals(failure.getMessage()) ? "; " + ALLOW_UNWRAP : ""));
             default -> unavailable(Reason.UNREACHABLE, "PostgreSQL is unavailable: " + text);
         };
     }

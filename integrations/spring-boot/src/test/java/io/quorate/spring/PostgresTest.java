@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.alibaba.druid.pool.DruidDataSource;
+import com.alibaba.druid.wall.WallConfig;
+import com.alibaba.druid.wall.WallFilter;
 import com.ulisesbocchio.jasyptspringbootstarter.JasyptSpringBootAutoConfiguration;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
@@ -24,7 +27,9 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
@@ -103,6 +108,57 @@ final class PostgresTest {
             assertThat(SERVER.query("select count(*) from quorate.sessions")).isEqualTo("1");
         }
         assertThat(SERVER.query("select count(*) from quorate.sessions")).isEqualTo("0");
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class DruidWithWall {
+        @Bean
+        DruidDataSource dataSource(Environment environment) {
+            WallFilter wall = new WallFilter();
+            wall.setConfig(new WallConfig());
+            wall.getConfig().setWrapAllow(environment.getProperty("wrap-allow", Boolean.class, true));
+            DruidDataSource pool = new DruidDataSource();
+            pool.setUrl(SERVER.jdbcUrl() + "&autosave=always");
+            pool.setValidationQuery("select 1");
+            pool.setProxyFilters(List.of(wall));
+            return pool;
+        }
+    }
+
+    static class LockedInvoices {
+        private final JdbcClient jdbc;
+
+        LockedInvoices(JdbcClient jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @Locked("invoices")
+        @Transactional
+        public void write(Runnable beforeCommit) {
+            jdbc.sql("insert into invoices (customer) values (1)").update();
+            beforeCommit.run();
+        }
+    }
+
+    @Test
+    void fenceWorksWithDruidsWallAndAutosave() throws Exception {
+        try (ConfigurableApplicationContext context =
+                start(List.of(DruidWithWall.class, Invoices.class, Billing.class, LockedInvoices.class))) {
+            LockedInvoices locked = context.getBean(LockedInvoices.class);
+            context.getBean(Billing.class).bill(7);
+            locked.write(() -> {});
+
+            assertThatThrownBy(() -> locked.write(() -> SERVER.query(
+                            "select quorate.delete_key(key) from quorate.entries where owner is not null")))
+                    .isInstanceOf(OwnershipLostException.class);
+            assertThat(invoices()).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void poolThatHidesTheDriverEndsTheStart() {
+        assertThatThrownBy(() -> start(List.of(DruidWithWall.class), "wrap-allow=false"))
+                .hasStackTraceContaining("set wrapAllow to true");
     }
 
     @Test
