@@ -33,6 +33,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -146,7 +147,10 @@ final class PostgresTest {
                 start(List.of(DruidWithWall.class, Invoices.class, Billing.class, LockedInvoices.class))) {
             LockedInvoices locked = context.getBean(LockedInvoices.class);
             context.getBean(Billing.class).bill(7);
-            locked.write(() -> {});
+            // Above READ COMMITTED, @Locked also asks for the transaction's snapshot.
+            TransactionTemplate strict = context.getBean(TransactionTemplate.class);
+            strict.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+            strict.executeWithoutResult(status -> locked.write(() -> {}));
 
             assertThatThrownBy(() -> locked.write(() -> SERVER.query(
                             "select quorate.delete_key(key) from quorate.entries where owner is not null")))
