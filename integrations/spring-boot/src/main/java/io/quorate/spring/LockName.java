@@ -3,12 +3,19 @@ package io.quorate.spring;
 import static io.quorate.internal.Printable.printable;
 
 import java.lang.reflect.Method;
-import java.util.Collection;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.BaseStream;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
@@ -17,6 +24,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.NativeDetector;
+import org.springframework.core.ResolvableType;
 import org.springframework.expression.EvaluationException;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ParserContext;
@@ -24,6 +32,7 @@ import org.springframework.expression.common.CompositeStringExpression;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.BeanReference;
 import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.OpPlus;
 import org.springframework.expression.spel.ast.PropertyOrFieldReference;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
@@ -35,9 +44,15 @@ import org.springframework.util.ClassUtils;
 /** Computes the name of a lock from the arguments of a call. Checks the template at the start. */
 final class LockName {
 
+    private static final String SEVERAL = " holds several values, so callers with a value in common would not share a"
+            + " lock; name one value, or lock each of them with Quorate.multiLock";
+
     private final BeanFactory beans;
     private final Method method;
     private final List<Expression> parts;
+
+    /** The arguments and their properties that {@code +} turns into strings, so that the result hides their types. */
+    private final List<Expression> operands = new ArrayList<>();
 
     /** The position of each parameter, by the names under which expressions know it. */
     private final Map<String, Integer> variables = new HashMap<>();
@@ -62,6 +77,7 @@ final class LockName {
         for (Expression part : parts) {
             if (part instanceof SpelExpression expression) {
                 check(expression.getAST(), true);
+                checkShown(expression.getAST(), false);
             } else {
                 checkLiteral(part.getExpressionString());
             }
@@ -91,45 +107,86 @@ final class LockName {
         } else if (node instanceof PropertyOrFieldReference) {
             Assert.isTrue(!atRoot, "write #" + text + " for an argument, or @" + text + " for a bean");
         } else if (node instanceof CompoundExpression) {
-            checkProperty(node.getChild(0), node.getChild(1));
+            typeOf(node);
         }
         for (int i = 0; i < node.getChildCount(); i++) {
             check(node.getChild(i), atRoot && (i == 0 || !(node instanceof CompoundExpression)));
         }
     }
 
-    /** Checks only records. For other types, a subclass may have the property. */
-    private void checkProperty(SpelNode owner, SpelNode member) {
-        Integer index = variables.get(owner.toStringAST().substring(1));
-        if (owner instanceof VariableReference
-                && index != null
-                && member instanceof PropertyOrFieldReference property) {
-            Class<?> type = method.getParameterTypes()[index];
-            String name = property.getName();
-            Assert.isTrue(
-                    !type.isRecord()
-                            || ClassUtils.hasAtLeastOneMethodWithName(type, name)
-                            || BeanUtils.getPropertyDescriptor(type, name) != null,
-                    type.getSimpleName() + " has no property '" + name + "'");
+    /** Checks the type of a value that becomes a part of the name, alone or as an operand of {@code +}. */
+    private void checkShown(SpelNode node, boolean isOperand) {
+        String text = node.toStringAST();
+        if (node instanceof OpPlus) {
+            IntStream.range(0, node.getChildCount()).forEach(i -> checkShown(node.getChild(i), true));
+        } else if (isOperand && text.matches("#[\\w.?]+")) {
+            operands.add(new SpelExpressionParser().parseExpression(text));
         }
+        Assert.isTrue(!holdsSeveral(typeOf(node), new HashSet<>()), text + SEVERAL);
+    }
+
+    /** Returns the declared type of a parameter, or of a component of it. Fails if a record lacks the component. */
+    private ResolvableType typeOf(SpelNode node) {
+        SpelNode first = node instanceof CompoundExpression ? node.getChild(0) : node;
+        Integer index = first instanceof VariableReference
+                ? variables.get(first.toStringAST().substring(1))
+                : null;
+        ResolvableType type = index == null ? ResolvableType.NONE : ResolvableType.forMethodParameter(method, index);
+        for (int i = 1; i < node.getChildCount(); i++) {
+            Class<?> owner = type.toClass();
+            if (!owner.isRecord() || !(node.getChild(i) instanceof PropertyOrFieldReference property)) {
+                return ResolvableType.NONE;
+            }
+            Method accessor = ClassUtils.getMethodIfAvailable(owner, property.getName());
+            Assert.isTrue(
+                    accessor != null || BeanUtils.getPropertyDescriptor(owner, property.getName()) != null,
+                    owner.getSimpleName() + " has no property '" + property.getName() + "'");
+            type = accessor == null ? ResolvableType.NONE : ResolvableType.forMethodReturnType(accessor);
+        }
+        return type;
+    }
+
+    private static boolean holdsSeveral(ResolvableType type, Set<Class<?>> seen) {
+        Class<?> raw = type.toClass();
+        if (raw == Optional.class) {
+            return holdsSeveral(type.getGeneric(), seen);
+        }
+        return isSeveral(raw)
+                || (raw.isRecord()
+                        && seen.add(raw)
+                        && Stream.of(raw.getRecordComponents())
+                                .anyMatch(part ->
+                                        holdsSeveral(ResolvableType.forType(part.getGenericType(), type), seen)));
+    }
+
+    /** A path is iterable, but names one file. */
+    private static boolean isSeveral(Class<?> type) {
+        return !Path.class.isAssignableFrom(type)
+                && (type.isArray()
+                        || Stream.of(Iterable.class, Iterator.class, Map.class, BaseStream.class)
+                                .anyMatch(each -> each.isAssignableFrom(type)));
     }
 
     String of(@Nullable Object[] arguments) {
         StandardEvaluationContext context = new StandardEvaluationContext();
         context.setBeanResolver(new BeanFactoryResolver(beans));
         variables.forEach((name, index) -> context.setVariable(name, arguments[index]));
-        StringBuilder name = new StringBuilder();
-        for (Expression part : parts) {
-            Object value = evaluate(part, context);
-            if (value == null || hasNoText(value)) {
-                throw new IllegalArgumentException(printable(part.getExpressionString() + " in the lock name of "
-                        + method
-                        + (value == null ? " is null" : " has no toString(), so equal values would not share a lock")
-                        + "; use a string or a number"));
-            }
-            name.append(value);
+        operands.forEach(operand -> textOf(operand, context));
+        return parts.stream().map(part -> textOf(part, context)).collect(Collectors.joining());
+    }
+
+    private String textOf(Expression part, StandardEvaluationContext context) {
+        Object value = evaluate(part, context);
+        String text = String.valueOf(value);
+        if (value == null) {
+            throw refusal(part, " is null; use a string or a number", null);
+        } else if (leavesOf(value).anyMatch(leaf -> isSeveral(leaf.getClass()))) {
+            throw refusal(part, SEVERAL, null);
+        } else if (leavesOf(value).anyMatch(leaf -> text.contains(identityOf(leaf)))) {
+            throw refusal(
+                    part, " has no toString(), so equal values would not share a lock; use a string or a number", null);
         }
-        return name.toString();
+        return text;
     }
 
     private @Nullable Object evaluate(Expression part, StandardEvaluationContext context) {
@@ -139,42 +196,29 @@ final class LockName {
             if (!NativeDetector.inNativeImage()) {
                 throw e;
             }
-            throw new IllegalArgumentException(
-                    printable(part.getExpressionString() + " in the lock name of " + method
-                            + " failed; if the native image lacks a member, add @RegisterReflection for its class"),
-                    e);
+            throw refusal(
+                    part, " failed; if the native image lacks a member, add @RegisterReflection for its class", e);
         }
     }
 
-    /** Returns whether the text of a value, or of a part of it, depends on the object's identity. */
-    private static boolean hasNoText(@Nullable Object value) {
-        if (value instanceof Collection<?> parts) {
-            return parts.stream().anyMatch(LockName::hasNoText);
-        }
-        if (value instanceof Map<?, ?> map) {
-            return hasNoText(map.keySet()) || hasNoText(map.values());
-        }
+    private IllegalArgumentException refusal(Expression part, String problem, @Nullable Exception cause) {
+        return new IllegalArgumentException(
+                printable(part.getExpressionString() + " in the lock name of " + method + problem), cause);
+    }
+
+    /** Returns a value, or the values inside it if it is a record or an optional. */
+    private static Stream<Object> leavesOf(@Nullable Object value) {
         if (value instanceof Optional<?> optional) {
-            return hasNoText(optional.orElse(null));
+            return leavesOf(optional.orElse(null));
         }
-        return value != null
-                && (hasDefaultText(value)
-                        || (value instanceof Record
-                                && componentsOf(value)
-                                        .anyMatch(part -> hasNoText(part)
-                                                && value.toString().contains(part.toString()))));
+        return value instanceof Record
+                ? Stream.of(value.getClass().getRecordComponents())
+                        .flatMap(part -> leavesOf(new DirectFieldAccessor(value).getPropertyValue(part.getName())))
+                : Stream.ofNullable(value);
     }
 
-    /** Recognizes the result of {@link Object#toString()} without reflection, which a native image may not allow. */
-    private static boolean hasDefaultText(Object value) {
-        String text = String.valueOf(value.toString());
-        String prefix = value.getClass().getName() + "@";
-        return text.startsWith(prefix) && text.equals(prefix + Integer.toHexString(value.hashCode()));
-    }
-
-    private static Stream<Object> componentsOf(Object record) {
-        DirectFieldAccessor fields = new DirectFieldAccessor(record);
-        return Stream.of(record.getClass().getRecordComponents())
-                .flatMap(component -> Stream.ofNullable(fields.getPropertyValue(component.getName())));
+    /** Returns the result of {@link Object#toString()} without reflection, which a native image may not allow. */
+    private static String identityOf(Object value) {
+        return value.getClass().getName() + "@" + Integer.toHexString(value.hashCode());
     }
 }

@@ -3,9 +3,13 @@ package io.quorate.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
@@ -26,13 +30,36 @@ final class LockNameTest {
         }
     }
 
+    record Batch(int id, Optional<List<Integer>> ids) {}
+
+    record Box<T>(T content, @Nullable Box<T> next) {}
+
+    interface Several {
+        void each(
+                List<Integer> a,
+                long[] b,
+                Map<?, ?> c,
+                Iterable<?> d,
+                IntStream e,
+                Optional<Set<?>> f,
+                Batch g,
+                Box<Set<?>> h);
+    }
+
+    interface Single {
+        void each(Batch batch, Path path, Box<String> box, List<Integer> ids);
+    }
+
     interface Orders {
         void pay(Order order, Object other);
     }
 
     private static LockName parse(String template) {
-        return new LockName(
-                template, Orders.class.getMethods()[0], new StaticListableBeanFactory(Map.of("a.b", "acme")));
+        return parse(template, Orders.class);
+    }
+
+    private static LockName parse(String template, Class<?> type) {
+        return new LockName(template, type.getMethods()[0], new StaticListableBeanFactory(Map.of("a.b", "acme")));
     }
 
     private static String name(String template, Object other) {
@@ -41,8 +68,8 @@ final class LockNameTest {
 
     @Test
     void nameJoinsArgumentsAndBeans() {
-        assertThat(name("#{@'a.b'}/#{#order.id}/#{#p0.region}/#{#a1.![#this]}/#{#other.empty}#orders", List.of(1)))
-                .isEqualTo("acme/7/eu/[1]/false#orders");
+        assertThat(name("#{@'a.b'}/#{#order.id}/#{#p0.region}/#{#a1.![#this][0]}/#{#other.empty}#orders", List.of(1)))
+                .isEqualTo("acme/7/eu/1/false#orders");
         assertThatThrownBy(() -> name("#{#other.id}", "")).isInstanceOf(EvaluationException.class);
     }
 
@@ -70,15 +97,36 @@ final class LockNameTest {
         assertThat(name("#{#p1}", new Labelled(new Object()))).isEqualTo("label");
         assertThat(name("#{#p1}", "java.lang.String@1")).isEqualTo("java.lang.String@1");
         assertThat(name("#{#p0}", "")).isEqualTo("Order[id=7, detail=null]");
-        assertThat(name("#{#p1}", Optional.of(Map.of(1, 2)))).isEqualTo("Optional[{1=2}]");
+        assertThat(name("#{#p1}", Optional.of(1))).isEqualTo("Optional[1]");
         Object identity = new Object();
-        for (Object value : List.of(
-                List.of(1, identity),
-                new Order(1, identity),
-                Optional.of(identity),
-                Map.of(1, identity),
-                Map.of(identity, 1))) {
+        for (Object value : List.of(identity, new Order(1, identity), Optional.of(identity))) {
             assertThatThrownBy(() -> name("#{#p1}", value)).hasMessageContaining("no toString()");
         }
+    }
+
+    @Test
+    void typeWithSeveralValuesIsRefusedAtStartup() {
+        Stream.concat(IntStream.range(0, 8).mapToObj(i -> "#p" + i), Stream.of("#g.ids", "'a/' + #a + '/b'"))
+                .forEach(part -> assertThatThrownBy(() -> parse("accounts/#{" + part + "}", Several.class), part)
+                        .hasMessageContaining("Quorate.multiLock"));
+    }
+
+    @Test
+    void severalValuesAreRefusedAtTheCall() {
+        for (Object several : List.of(
+                List.of(1, 2), new int[1], Map.of(), Stream.of(1), List.of().iterator())) {
+            for (Object value : List.of(several, Optional.of(several), new Order(1, Optional.of(several)))) {
+                assertThatThrownBy(() -> name("#{#p1}", value)).hasMessageContaining("Quorate.multiLock");
+                assertThatThrownBy(() -> name("#{'a/' + #p1}", value)).hasMessageContaining("Quorate.multiLock");
+            }
+        }
+    }
+
+    @Test
+    void oneValueOutOfSeveralIsAName() {
+        Object[] arguments = {new Batch(1, Optional.empty()), Path.of("a"), new Box<>("b", null), List.of(3, 4)};
+        assertThat(parse("#{#batch.id}/#{#path}/#{#box}/#{'n' + #ids[0]}", Single.class)
+                        .of(arguments))
+                .isEqualTo("1/a/Box[content=b, next=null]/n3");
     }
 }

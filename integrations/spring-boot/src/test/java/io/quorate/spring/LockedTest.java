@@ -108,8 +108,8 @@ final class LockedTest {
     @Test
     void valueWithoutATextIsRefused() {
         assertThatThrownBy(() -> orders.pay(new Order(null), () -> {})).hasMessageContaining("is null");
-        assertThatThrownBy(() -> orders.pay(new Order(new byte[1]), () -> {})).hasMessageContaining("no toString()");
-        assertThatThrownBy(() -> orders.pay(new Order(List.of(new Order(new Object()))), () -> {}))
+        assertThatThrownBy(() -> orders.pay(new Order(List.of(1, 2)), () -> {})).hasMessageContaining("multiLock");
+        assertThatThrownBy(() -> orders.pay(new Order(new Order(new Object())), () -> {}))
                 .hasMessageContaining("no toString()");
     }
 
