@@ -46,6 +46,8 @@ spec:
             - {name: QUORATE_MEMBER_ADDRESSES, value: "shop-{ordinal}.shop-members:7400"}
             - {name: QUORATE_MEMBER_DIRECTORY, value: /data/quorate}
             - {name: QUORATE_MEMBER_TLS_DIRECTORY, value: /tls}
+            # No pod is ready without a quorum. The supervisor and the disruption budget rely on that.
+            - {name: QUORATE_REQUIREDFORHEALTH, value: "true"}
             # Optional: a loopback port for the command line, which kubectl port-forward reaches.
             - {name: QUORATE_MEMBER_ZOOKEEPER_PORT, value: "2181"}
             # Probes, health and metrics, on a port that the service "shop" does not publish.

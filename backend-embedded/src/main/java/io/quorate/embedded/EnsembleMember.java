@@ -419,6 +419,14 @@ public final class EnsembleMember implements AutoCloseable {
         return supervisor.isReady();
     }
 
+    /**
+     * Returns whether this member has been {@linkplain #isReady() ready}, and has not stopped, halted or been removed
+     * since. It stays true without a quorum. Never blocks.
+     */
+    public boolean hasJoined() {
+        return supervisor.hasJoined();
+    }
+
     /** Returns the recent status of this member. Never blocks. */
     public MemberStatus status() {
         return supervisor.status();

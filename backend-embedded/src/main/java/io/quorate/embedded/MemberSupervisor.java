@@ -64,6 +64,7 @@ final class MemberSupervisor extends Host.Supervisor {
     private final Condition servingChanged = lock.newCondition();
     private volatile boolean serving;
     private volatile boolean ready;
+    private volatile boolean joined;
     private boolean over;
     private int idleTicks;
     private int ticksSinceReport;
@@ -138,6 +139,10 @@ final class MemberSupervisor extends Host.Supervisor {
 
     boolean isReady() {
         return ready;
+    }
+
+    boolean hasJoined() {
+        return joined;
     }
 
     boolean awaitServing(long nanos) throws InterruptedException {
@@ -346,6 +351,7 @@ final class MemberSupervisor extends Host.Supervisor {
     void update(List<Member> running) {
         if (running.isEmpty()) {
             ready = false;
+            joined = false;
             publish(alone(MemberStatus.stopped(config.id())), false, true);
         }
         running.forEach(member -> {
@@ -368,9 +374,9 @@ final class MemberSupervisor extends Host.Supervisor {
     private void updateReadiness(Member member) {
         idleTicks = serving ? 0 : idleTicks + 1;
         boolean isOut = member.lifecycle() != Lifecycle.RUNNING
-                || idleTicks > READY_TICKS
                 || known.status().alerts().containsKey(AlertKind.EXCLUDED);
-        ready = !isOut && (ready || (serving && view().isSettled()));
+        ready = !isOut && idleTicks <= READY_TICKS && (ready || (serving && view().isSettled()));
+        joined = !isOut && (joined || ready);
     }
 
     /** Compares the configuration with the members of the ensemble, and logs each new mistake. */

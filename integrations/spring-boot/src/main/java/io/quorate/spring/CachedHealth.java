@@ -3,6 +3,8 @@ package io.quorate.spring;
 import io.quorate.BackendUnavailableException.Reason;
 import io.quorate.Quorate;
 import io.quorate.spi.BackendView;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CachedHealth {
 
-    private static final long LIMIT_SECONDS = 2;
+    private static final long LIMIT_MILLIS = 2_000;
     private static final long KEPT_SECONDS = 5;
 
     /**
@@ -63,8 +65,11 @@ final class CachedHealth {
     }
 
     private Report ask() {
+        // During an outage, a long wait would fail the probe of a load balancer, which often has one second.
+        Session session = quorate.context().openSession();
+        long limit = session != null && session.state() == SessionState.CONNECTED ? LIMIT_MILLIS : LIMIT_MILLIS / 4;
         try {
-            BackendView view = quorate.admin().describe().get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            BackendView view = quorate.admin().describe().get(limit, TimeUnit.MILLISECONDS);
             Map<String, Object> members = new LinkedHashMap<>();
             view.members().forEach(member -> members.put(member.name(), details(member)));
             Map<String, Object> details = new LinkedHashMap<>();
@@ -73,11 +78,11 @@ final class CachedHealth {
             view.failuresTolerated().ifPresent(count -> details.put("failuresTolerated", count));
             details.put("members", members);
             extras.forEach(extra -> details.putAll(extra.get()));
-            Optional<String> refusal = view.available() ? refusal() : Optional.empty();
-            refusal.ifPresent(why -> details.put("error", why));
-            return report(view.available() && refusal.isEmpty(), details);
+            Optional<String> error = view.available() ? refusal() : Optional.of("the backend is not available");
+            error.ifPresent(why -> details.put("error", why));
+            return report(error.isEmpty(), details);
         } catch (TimeoutException e) {
-            return report(false, Map.of("error", "no answer within " + LIMIT_SECONDS + " s"));
+            return report(false, Map.of("error", "no answer within " + limit + " ms"));
         } catch (ExecutionException e) {
             return report(false, Map.of("error", String.valueOf(e.getCause())));
         } catch (InterruptedException e) {
@@ -98,7 +103,7 @@ final class CachedHealth {
     /** Returns why a backend that serves refuses this client's namespace. */
     private Optional<String> refusal() throws InterruptedException {
         try {
-            quorate.context().session().get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            quorate.context().session().get(LIMIT_MILLIS, TimeUnit.MILLISECONDS);
             return Optional.empty();
         } catch (ExecutionException | TimeoutException e) {
             return Optional.ofNullable(e.getCause())

@@ -27,11 +27,13 @@ class HealthOfBoot4 {
     @Bean
     @ConditionalOnEnabledHealthIndicator("quorate")
     @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-    HealthIndicator quorateHealthIndicator(Quorate quorate, ObjectProvider<CachedHealth.Details> details) {
+    HealthIndicator quorateHealthIndicator(
+            Quorate quorate, QuorateProperties properties, ObjectProvider<CachedHealth.Details> details) {
         CachedHealth health = new CachedHealth(quorate, details.stream().toList(), Ticker.system());
+        Status outage = properties.requiredForHealth() ? Status.DOWN : Status.UNKNOWN;
         return () -> {
             CachedHealth.Report report = health.report();
-            return (report.isUp() ? Health.up() : Health.down())
+            return Health.status(report.isUp() ? Status.UP : outage)
                     .withDetails(report.details())
                     .build();
         };

@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberStatus;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
@@ -10,21 +11,24 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 
 /**
- * Lets the probes of Spring Boot consider the member. The application is ready only while its member is. It is broken
- * only if the member has halted, because a restart does not repair a lost quorum.
+ * Lets the probes of Spring Boot consider the member. The application is ready only once its member has joined, so that
+ * a rolling restart waits for that. It is broken only if the member has halted, because a restart does not repair a
+ * lost quorum.
  */
 final class MemberAvailability extends ApplicationAvailabilityBean {
 
     private final Supplier<EnsembleMember> member;
+    private final Predicate<EnsembleMember> isReady;
 
-    MemberAvailability(Supplier<EnsembleMember> member) {
+    MemberAvailability(Supplier<EnsembleMember> member, boolean needsQuorum) {
         this.member = member;
+        this.isReady = needsQuorum ? EnsembleMember::isReady : EnsembleMember::hasJoined;
     }
 
     @Override
     public <S extends AvailabilityState> @Nullable S getState(Class<S> type) {
         S state = super.getState(type);
-        if (state == ReadinessState.ACCEPTING_TRAFFIC && !member.get().isReady()) {
+        if (state == ReadinessState.ACCEPTING_TRAFFIC && !isReady.test(member.get())) {
             return type.cast(ReadinessState.REFUSING_TRAFFIC);
         }
         if (state == LivenessState.CORRECT && member.get().status().condition() == MemberStatus.Condition.FAILED) {

@@ -122,8 +122,8 @@ class MemberConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(ApplicationAvailability.class)
-    MemberAvailability quorateAvailability(ObjectProvider<EnsembleMember> member) {
-        return new MemberAvailability(member::getObject);
+    MemberAvailability quorateAvailability(ObjectProvider<EnsembleMember> member, QuorateProperties properties) {
+        return new MemberAvailability(member::getObject, properties.requiredForHealth());
     }
 
     @Bean(destroyMethod = "close")

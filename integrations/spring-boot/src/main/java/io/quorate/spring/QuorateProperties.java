@@ -23,6 +23,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     application, the host and the process id.
  * @param leaderOnlyGrace Time that a running leader-only method may take to finish at shutdown before its thread is
  *     interrupted.
+ * @param requiredForHealth Whether an outage of the backend makes the application's health DOWN. An instance with a
+ *     member is then also not ready without a quorum.
  */
 @ConfigurationProperties("quorate")
 record QuorateProperties(
@@ -36,7 +38,8 @@ record QuorateProperties(
         @DefaultValue("15s") Duration sessionTimeout,
         @DefaultValue("10s") Duration operationTimeout,
         @Nullable String ownerName,
-        @DefaultValue("5s") Duration leaderOnlyGrace) {
+        @DefaultValue("5s") Duration leaderOnlyGrace,
+        @DefaultValue("false") boolean requiredForHealth) {
 
     /**
      * The member of an embedded quorum. {@link MemberSettings} has its other properties.

@@ -5,10 +5,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.embedded.testing.VirtualClient;
+import io.quorate.embedded.testing.VirtualEnsemble;
+import io.quorate.spi.Backend;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.ProxyFactory;
 
 final class CachedHealthTest {
 
@@ -29,6 +35,20 @@ final class CachedHealthTest {
             assertThat(health.report().isUp()).isFalse();
             // Closing a client without a quorum takes seconds.
             ensemble.start(1);
+        }
+    }
+
+    @Test
+    void clientWithoutAConnectionWaitsOnlyBriefly() {
+        try (VirtualEnsemble ensemble = VirtualEnsemble.start(1)) {
+            VirtualClient client = ensemble.client("shop");
+            ProxyFactory silent = new ProxyFactory(client.backend());
+            silent.addAdvice((MethodInterceptor) call -> call.getMethod().getReturnType() == CompletableFuture.class
+                    ? new CompletableFuture<>()
+                    : call.proceed());
+            Quorate quorate = client.builder().openLazily((Backend) silent.getProxy());
+            assertThat(new CachedHealth(quorate, List.of(), () -> 0).report().details())
+                    .containsEntry("error", "no answer within 500 ms");
         }
     }
 }

@@ -18,6 +18,8 @@ import io.quorate.micrometer.MemberMetrics;
 import io.quorate.micrometer.QuorateMetrics;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
+import io.quorate.support.FreePorts;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -280,8 +282,11 @@ final class QuorateAutoConfigurationTest {
         application.withPropertyValues(UNREACHABLE, "quorate.start=lazily").run(context -> {
             assertThatThrownBy(() -> context.getBean(Quorate.class).lock("a").tryAcquire())
                     .isInstanceOf(BackendUnavailableException.class);
-            assertThat(health(context)).startsWith("DOWN");
+            assertThat(health(context)).startsWith("UNKNOWN").contains("error");
         });
+        application
+                .withPropertyValues(UNREACHABLE, "quorate.start=lazily", "quorate.required-for-health=true")
+                .run(context -> assertThat(health(context)).startsWith("DOWN"));
     }
 
     // ---------------------------------------------------------------- health, metrics and members
@@ -399,7 +404,7 @@ final class QuorateAutoConfigurationTest {
     }
 
     @Test
-    void applicationIsReadyOnlyWhileItsMemberIs(@TempDir Path volume) throws IOException {
+    void applicationIsNotReadyOnceItsMemberHasStopped(@TempDir Path volume) throws IOException {
         Path key = Files.writeString(Files.createTempFile(volume, "cluster", ".key"), "5a".repeat(32));
         application
                 .withPropertyValues(
@@ -419,5 +424,48 @@ final class QuorateAutoConfigurationTest {
 
                     assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
                 });
+    }
+
+    @Gate
+    @Test
+    void lostQuorumEndsReadinessOnlyOnRequest(@TempDir Path volume) throws IOException {
+        Path key = Files.writeString(Files.createTempFile(volume, "cluster", ".key"), "5a".repeat(32));
+        ApplicationContextRunner pod = application.withPropertyValues(
+                "quorate.start=lazily",
+                "quorate.member.cluster=shop",
+                "quorate.member.bootstrap=true",
+                "quorate.member.election-timeout=300ms",
+                "quorate.member.key-file=" + key);
+        List<Integer> ports = FreePorts.find(2);
+        for (int id = 1; id <= 2; id++) {
+            pod = pod.withPropertyValues("quorate.member.member." + id + "=127.0.0.1:" + ports.get(id - 1));
+        }
+        ApplicationContextRunner strict = pod.withPropertyValues(
+                "quorate.member.id=2",
+                "quorate.member.directory=" + volume.resolve("2"),
+                "quorate.required-for-health=true");
+        pod.withPropertyValues("quorate.member.id=1", "quorate.member.directory=" + volume.resolve("1"))
+                .run(first -> {
+                    EnsembleMember member = first.getBean(EnsembleMember.class);
+                    assertThat(isReady(first))
+                            .as("before the member has joined")
+                            .isFalse();
+                    strict.run(second -> await().until(() -> isReady(second) && member.isReady()));
+
+                    await().until(() -> !member.isReady());
+                    assertThat(isReady(first)).isTrue();
+                    assertThat(health(first)).startsWith("UNKNOWN");
+
+                    strict.run(second -> {
+                        await().until(() -> isReady(second));
+                        first.close();
+                        await().until(() -> !isReady(second));
+                    });
+                });
+    }
+
+    private static boolean isReady(ApplicationContext context) {
+        AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+        return context.getBean(ApplicationAvailability.class).getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC;
     }
 }
