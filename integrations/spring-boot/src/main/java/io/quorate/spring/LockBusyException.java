@@ -4,7 +4,11 @@ import io.quorate.QuorateException;
 import io.quorate.internal.Durations;
 import java.time.Duration;
 
-/** A {@link Locked} method did not run, because other callers held its lock for the whole wait time. */
+/**
+ * A {@link Locked} method did not run, because other callers held its lock for the whole wait time. Spring MVC and
+ * WebFlux answer with the status 409, unless the application handles the exception.
+ */
+@Conflict
 public final class LockBusyException extends QuorateException {
 
     private static final long serialVersionUID = 1L;

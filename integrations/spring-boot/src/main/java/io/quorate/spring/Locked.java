@@ -41,15 +41,17 @@ public @interface Locked {
     /**
      * Returns the name of the lock, such as {@code orders/#{#id}}. It may contain placeholders, and expressions that
      * refer to arguments ({@code #id}, {@code #p0}) and beans. A call throws {@link IllegalArgumentException} if an
-     * expression yields null, or an object without a {@code toString()} of its own.
+     * expression yields null, an object without a {@code toString()} of its own, or several values such as a collection
+     * or an array. If the parameter's type shows several values, the application does not start.
      */
     String value();
 
     /**
      * Returns how long a call waits for other holders, such as {@code 500ms}; with {@code 0s} it does not wait. May
-     * contain placeholders and expressions.
+     * contain placeholders and expressions. The default is the client's session timeout plus 5 seconds, so that a call
+     * outlasts a holder that has crashed.
      */
-    String waitTime() default "10s";
+    String waitTime() default "";
 
     /**
      * Returns the name of a method of the same bean that runs instead, without the lock, if the lock is busy. It has

@@ -44,9 +44,12 @@ final class LockedMethod implements MethodInterceptor {
     /** How long a call waits for the backend to confirm the release. */
     private static final long RELEASE_TIMEOUT_MILLIS = 1_000;
 
+    /** What the default wait time adds to the session timeout, because a backend notices an expiry late. */
+    private static final Duration EXPIRY_MARGIN = Duration.ofSeconds(5);
+
     private final Method method;
     private final LockName lockName;
-    private final Duration waitTime;
+    private final Supplier<Duration> waitTime;
     private final @Nullable Method fallback;
     private final Supplier<Quorate> client;
     private final LeasedCalls calls;
@@ -56,8 +59,14 @@ final class LockedMethod implements MethodInterceptor {
         this.calls = calls;
         this.client = SingletonSupplier.of(() -> attributes.beans().getBean(Quorate.class));
         this.lockName = new LockName(attributes.template(annotation.value()), method, attributes.beans());
-        this.waitTime = attributes.value("waitTime", annotation.waitTime(), Duration.class);
-        Assert.isTrue(!waitTime.isNegative(), "waitTime must not be negative");
+        if (annotation.waitTime().isEmpty()) {
+            this.waitTime =
+                    () -> client.get().context().sessionOptions().timeout().plus(EXPIRY_MARGIN);
+        } else {
+            Duration chosen = attributes.value("waitTime", annotation.waitTime(), Duration.class);
+            Assert.isTrue(!chosen.isNegative(), "waitTime must not be negative");
+            this.waitTime = () -> chosen;
+        }
         this.fallback = annotation.fallback().isEmpty() ? null : findFallback(type, method, annotation.fallback());
     }
 
@@ -113,12 +122,12 @@ final class LockedMethod implements MethodInterceptor {
     CompletableFuture<@Nullable Object> runAsync(AsyncCall call, MethodInvocation invocation, Executor callerContext) {
         String name = lockName.of(invocation.getArguments());
         return new AsyncLockCall(client.get(), name, call, invocation, callerContext)
-                .start(waitTime, () -> busy(invocation, name));
+                .start(waitTime.get(), () -> busy(invocation, name));
     }
 
     private Optional<LockLease> acquire(Quorate quorate, String name) throws InterruptedException {
         try {
-            return waitTime.isZero() ? quorate.lock(name).tryAcquire() : waitFor(quorate, quorate.lock(name));
+            return waitTime.get().isZero() ? quorate.lock(name).tryAcquire() : waitFor(quorate, quorate.lock(name));
         } catch (InterruptedException e) {
             if (ReflectionUtils.declaresException(method, InterruptedException.class)) {
                 throw e;
@@ -130,7 +139,7 @@ final class LockedMethod implements MethodInterceptor {
 
     private Optional<LockLease> waitFor(Quorate quorate, DistributedLock lock) throws InterruptedException {
         try {
-            return Optional.of(lock.acquire(waitTime));
+            return Optional.of(lock.acquire(waitTime.get()));
         } catch (TimeoutExceededException e) {
             Session session = quorate.context().openSession();
             if (session == null || session.state() != SessionState.CONNECTED) {
@@ -143,7 +152,7 @@ final class LockedMethod implements MethodInterceptor {
 
     private @Nullable Object busy(MethodInvocation call, String name) throws Throwable {
         if (fallback == null) {
-            throw new LockBusyException(name, waitTime);
+            throw new LockBusyException(name, waitTime.get());
         }
         Object[] arguments = IntStream.range(0, method.getParameterCount())
                 .filter(i -> !LeasedCalls.isLease(method.getParameterTypes()[i]))

@@ -79,7 +79,11 @@ final class BareApplication extends GenericApplicationContext {
     BareApplication startedOn(VirtualClient client) {
         removeBeanDefinition(Backend.class.getName());
         removeBeanDefinition(Quorate.class.getName());
-        registerBean(Quorate.class, () -> client.builder().openLazily(client.backend()));
+        Duration timeout = Binder.get(getEnvironment())
+                .bindOrCreate("quorate", QuorateProperties.class)
+                .sessionTimeout();
+        registerBean(
+                Quorate.class, () -> client.builder().sessionTimeout(timeout).openLazily(client.backend()));
         return with("quorate.leader-only-grace", "0s").started();
     }
 
