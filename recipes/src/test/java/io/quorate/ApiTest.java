@@ -1,6 +1,7 @@
 package io.quorate;
 
 import io.quorate.api.testing.ApiContract;
+import io.quorate.recipe.CompetingRecipe;
 import io.quorate.recipe.RecipeHandle;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeState;
@@ -26,6 +27,7 @@ final class ApiTest extends ApiContract {
                 Place.class,
                 SessionEvent.class,
                 SessionState.class,
+                CompetingRecipe.class,
                 RecipeHost.class,
                 RecipeHandle.class,
                 RecipeState.class);

@@ -117,6 +117,11 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
     }
 
     @Override
+    public void setEligible(boolean eligible) {
+        election.setEligible(eligible);
+    }
+
+    @Override
     protected void onStart() {
         election.start();
         job.entry().follow(this::changed);

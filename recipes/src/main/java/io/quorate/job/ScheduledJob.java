@@ -15,8 +15,8 @@ import io.quorate.leader.Leadership;
 import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.LeaseTask;
 import io.quorate.recipe.CachingWatcher;
+import io.quorate.recipe.CompetingRecipe;
 import io.quorate.recipe.Projection;
-import io.quorate.recipe.RecipeHandle;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeState;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for use by many threads.
  */
-public interface ScheduledJob extends RecipeHandle {
+public interface ScheduledJob extends CompetingRecipe {
 
     /** The key above the entries of all jobs, which hold their due times and runs. */
     @ForAuthors
@@ -85,14 +85,6 @@ public interface ScheduledJob extends RecipeHandle {
                 ROOT,
                 Projection.byName(ROOT, entry -> new JobProjection()));
     }
-
-    /**
-     * Takes part from now on. Returns without waiting; further calls have no effect.
-     *
-     * @throws SessionClosedException if the client is closed
-     * @throws IllegalStateException if the job is closed
-     */
-    void start();
 
     /** Returns the term of this instance if it starts the next run or runs the task. */
     Optional<Leadership> leadership();

@@ -67,6 +67,10 @@ final class Candidacy {
     private final Listener listener;
     private final LeadershipObservation observation;
     private volatile @Nullable Attempt current;
+    private boolean isEligible = true;
+
+    /** Whether the candidate joins the queue as soon as it is eligible. */
+    private boolean isDeferred;
 
     /**
      * Creates a candidacy that has not joined the queue.
@@ -98,8 +102,14 @@ final class Candidacy {
         this.observation = new LeadershipObservation(name, context);
     }
 
-    /** Takes a ticket at the end of the queue. */
+    /** Takes a ticket at the end of the queue, once the candidate is eligible. */
     void enter() {
+        if (!isEligible) {
+            leave();
+            isDeferred = true;
+            return;
+        }
+        isDeferred = false;
         Attempt attempt = new Attempt();
         current = attempt;
         attempt.begin();
@@ -111,8 +121,18 @@ final class Candidacy {
         pause.set(delay, this::enter);
     }
 
+    /** Keeps the candidate out of the queue, or lets it return. Has no effect on a term. */
+    void setEligible(boolean eligible) {
+        isEligible = eligible;
+        Attempt attempt = current;
+        if (eligible ? isDeferred : attempt != null && !attempt.observed) {
+            enter();
+        }
+    }
+
     /** Leaves the queue. Has no effect on a term. */
     void leave() {
+        isDeferred = false;
         Attempt left = current;
         current = null;
         pause.cancel();

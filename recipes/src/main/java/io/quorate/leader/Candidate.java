@@ -10,7 +10,7 @@ import io.quorate.Watcher;
 import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
 import io.quorate.recipe.CachingWatcher;
-import io.quorate.recipe.RecipeHandle;
+import io.quorate.recipe.CompetingRecipe;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeState;
@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  *
  * <p>Safe for use by many threads.
  */
-public interface Candidate extends RecipeHandle {
+public interface Candidate extends CompetingRecipe {
 
     /** The key above the queues of all latches and elections. */
     @ForAuthors
@@ -48,14 +48,6 @@ public interface Candidate extends RecipeHandle {
         Key queue = RecipeKeys.ofQueue(host, ROOT, name);
         return CachingWatcher.start(host, "leadership", name, queue, new LeaderProjection(queue));
     }
-
-    /**
-     * Joins the queue. Returns without waiting; further calls have no effect.
-     *
-     * @throws SessionClosedException if the client is closed
-     * @throws IllegalStateException if the candidate is closed
-     */
-    void start();
 
     /** Returns whether this candidate leads at this moment, proven as {@link Leadership#isHeld()} describes. */
     default boolean hasLeadership() {

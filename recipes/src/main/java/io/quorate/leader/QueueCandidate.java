@@ -57,6 +57,17 @@ abstract class QueueCandidate extends Recipe implements Candidate, Candidacy.Lis
     }
 
     @Override
+    public final void setEligible(boolean eligible) {
+        serialExecutor().execute(() -> {
+            candidacy.setEligible(eligible);
+            Term present = term;
+            if (!eligible && present != null && !isClosed()) {
+                stepDown(present);
+            }
+        });
+    }
+
+    @Override
     protected final void onStart() {
         candidacy.enter();
     }

@@ -1,7 +1,7 @@
 /**
  * The base of all recipes, for the built-in ones and for yours. An application that only uses recipes needs nothing
- * from here but the three stable types: {@link io.quorate.recipe.RecipeHost}, {@link io.quorate.recipe.RecipeHandle}
- * and {@link io.quorate.recipe.RecipeState}.
+ * from here but the four stable types: {@link io.quorate.recipe.RecipeHost}, {@link io.quorate.recipe.RecipeHandle},
+ * {@link io.quorate.recipe.CompetingRecipe} and {@link io.quorate.recipe.RecipeState}.
  *
  * <ul>
  *   <li>{@link io.quorate.recipe.RecipeContext} connects a recipe to its client: sessions, threads, time and events.

@@ -61,6 +61,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
     private @Nullable Session session;
     private long acknowledged;
     private boolean hasJoined;
+    private boolean isEligible = true;
 
     /** Whether the owner is closed, and serves each shard until another instance waits for it. */
     private boolean isHandingOver;
@@ -99,7 +100,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
     }
 
     private Bytes note() {
-        int weight = isHandingOver || isWatchRefused ? 0 : settings.weight();
+        int weight = isHandingOver || isWatchRefused || !isEligible ? 0 : settings.weight();
         return ShardMember.note(
                 context().sessionOptions().ownerName(),
                 settings.shards(),
@@ -120,6 +121,21 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
         if (isStarted.compareAndSet(false, true)) {
             begin();
         }
+    }
+
+    @Override
+    public void setEligible(boolean eligible) {
+        serialExecutor().execute(() -> {
+            if (!isClosed()) {
+                isEligible = eligible;
+                announce();
+                if (eligible) {
+                    followPlan();
+                } else {
+                    served.values().forEach(this::leave);
+                }
+            }
+        });
     }
 
     @Override
@@ -227,10 +243,10 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
         });
     }
 
-    /** Returns what the plan gives to this instance; empty if it does not know the instance yet. */
+    /** Returns what the plan gives to this instance; empty if the instance is unknown to it, or may not serve. */
     private Optional<Plan.Slot> mine() {
         Session current = session;
-        return current == null || current.state().isTerminal() || mismatch != null
+        return current == null || current.state().isTerminal() || mismatch != null || !isEligible
                 ? Optional.empty()
                 : view.plan().flatMap(plan -> plan.slotOf(self()));
     }
@@ -284,7 +300,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
 
     @Override
     protected CompletableFuture<?> onClose() {
-        if (!served.isEmpty() && othersCanTakeOver()) {
+        if (isEligible && !served.isEmpty() && othersCanTakeOver()) {
             isHandingOver = true;
             announce();
             closeTimer.set(settings.closeTimeout(), this::leaveAll);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param session its session
  * @param name its owner name, by which it is recognized after a restart; empty if its note has an unknown format
  * @param shards the number of shards that it is configured with; 0 if that is unknown
- * @param weight its share in proportion to others; 0 while it leaves or cannot read the plan
+ * @param weight its share in proportion to others; 0 while it leaves, is not eligible or cannot read the plan
  * @param returnGrace how long its shards are reserved after it has disappeared
  * @param acknowledged the latest member with the same name that it has seen. This proves that it was alive then
  * @param declined the shards that it cannot serve at present

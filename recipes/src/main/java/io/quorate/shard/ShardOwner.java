@@ -12,8 +12,8 @@ import io.quorate.leader.LeaderElection;
 import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.LeaseTask;
 import io.quorate.recipe.CachingWatcher;
+import io.quorate.recipe.CompetingRecipe;
 import io.quorate.recipe.Projection;
-import io.quorate.recipe.RecipeHandle;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeState;
 import io.quorate.spi.kit.Bounds;
@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for use by many threads.
  */
 @Incubating
-public interface ShardOwner extends RecipeHandle {
+public interface ShardOwner extends CompetingRecipe {
 
     /** The key above all services with shards. */
     Key ROOT = Key.of("/shards");
@@ -89,14 +89,6 @@ public interface ShardOwner extends RecipeHandle {
                 Projection.byName(ROOT, service -> new ShardMapProjection(new ShardKeys(service)));
         return CachingWatcher.start(host, "all shards", ROOT.toString(), ROOT, all);
     }
-
-    /**
-     * Joins the other instances. Returns without waiting; further calls have no effect.
-     *
-     * @throws SessionClosedException if the client is closed
-     * @throws IllegalStateException if only the owner is closed
-     */
-    void start();
 
     /**
      * Returns the shards that this instance owns at this moment, by a proof that {@link Shard#isHeld()} describes, in

@@ -23,7 +23,8 @@ import java.lang.annotation.Target;
  * <p>If a method ignores the interrupt for 5 seconds, this instance competes again, and may run further calls beside
  * it.
  *
- * <p>If every method of a leadership has thrown three times in a row, this instance lets the next one lead.
+ * <p>If every method of a leadership has thrown three times in a row, this instance lets the next one lead. It also
+ * steps down if the application publishes {@code LivenessState.BROKEN}, and does not lead until {@code CORRECT}.
  *
  * <p>If a bean is a {@link io.quorate.leader.LeaderLatch} or {@link io.quorate.leader.LeaderElection} with the same
  * name, that bean alone decides when a term ends. It does not wait for the method.

@@ -8,7 +8,7 @@ import io.quorate.internal.EscapingLogger;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderElection;
-import io.quorate.shard.ShardOwner;
+import io.quorate.recipe.CompetingRecipe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -26,17 +27,20 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 
 /**
  * Starts the beans and annotated methods that compete with other instances, and hands them over first when the
- * application shuts down.
+ * application shuts down. They get no work while the application reports that it is broken.
  *
  * <p>It has the highest phase. It therefore starts after the web server, and stops before the server waits for its
  * requests, so that another instance leads meanwhile. Locks stay held: the client releases them when Spring destroys
  * it, after all phases.
  */
-final class RecipeLifecycle implements SmartLifecycle {
+final class RecipeLifecycle implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<LivenessState>> {
 
     private static final Logger log = EscapingLogger.of(RecipeLifecycle.class);
 
@@ -50,26 +54,18 @@ final class RecipeLifecycle implements SmartLifecycle {
     private final AnnotatedMethods methods;
     private final Duration leaderOnlyGrace;
     private final boolean autoStartup;
-    private final List<Started> started = new ArrayList<>();
-    private final Map<LeaderOnlyWork, Candidate> elections = new HashMap<>();
+    private final List<CompetingRecipe> started = new CopyOnWriteArrayList<>();
+    private final Map<LeaderOnlyWork, Candidate> elections = new ConcurrentHashMap<>();
     private volatile boolean running;
 
-    /** The jobs of annotated methods. The map's monitor guards it and the next field. */
+    /** The jobs of annotated methods. The map's monitor guards it and the next two fields. */
     private final Map<JobMethod, ScheduledJob> jobs = new HashMap<>();
 
     private boolean runsJobs;
+    private volatile boolean isBroken;
 
     /** The replaced jobs, whose last runs may still be in progress. */
     private final Set<ScheduledJob> closing = ConcurrentHashMap.newKeySet();
-
-    /**
-     * Something that competes with other instances.
-     *
-     * @param handOver begins to end it
-     * @param awaitEnd waits until its body has ended, at most for the grace that its options name, and not for the
-     *     backend
-     */
-    private record Started(Runnable handOver, Runnable awaitEnd) {}
 
     RecipeLifecycle(
             Quorate quorate,
@@ -96,9 +92,8 @@ final class RecipeLifecycle implements SmartLifecycle {
             return;
         }
         Collection<Candidate> candidates = beansOf(Candidate.class);
-        candidates.forEach(this::start);
-        beansOf(ShardOwner.class).forEach(owner -> start(owner::start, owner::closeAsync, owner::close));
-        beansOf(ScheduledJob.class).forEach(this::start);
+        started.addAll(beansOf(CompetingRecipe.class));
+        started.forEach(this::compete);
         Map<LeaderOnlyWork, Candidate> undecided = new HashMap<>();
         methods.markStarted();
         synchronized (jobs) {
@@ -119,8 +114,8 @@ final class RecipeLifecycle implements SmartLifecycle {
                         .closeTimeout(LEADER_ONLY_TIMEOUT)
                         .build(quorate);
                 work.resume();
-                election.start();
                 elections.put(work, election);
+                compete(election);
             }
         });
         undecided.putAll(elections);
@@ -152,14 +147,13 @@ final class RecipeLifecycle implements SmartLifecycle {
             }
         }
         for (JobMethod method : methods.jobs()) {
-            jobs.computeIfAbsent(method, same -> method.build(quorate, beansOf(ScheduledJob.class)))
-                    .start();
+            compete(jobs.computeIfAbsent(method, same -> method.build(quorate, beansOf(ScheduledJob.class))));
         }
     }
 
     /** Waits until this instance leads or follows, because {@code @Scheduled} makes its first calls right away. */
     private void awaitElections(Map<LeaderOnlyWork, Candidate> undecided) {
-        long polls = quorate.context().openSession() == null
+        long polls = quorate.context().openSession() == null || isBroken
                 ? 0
                 : TimeUnit.NANOSECONDS.convert(quorate.context().operationTimeout()) / ELECTION_POLL.toNanos();
         for (long poll = 0; poll < polls && !undecided.isEmpty(); poll++) {
@@ -174,17 +168,29 @@ final class RecipeLifecycle implements SmartLifecycle {
         return beans.getBeansOfType(type, false, true).values();
     }
 
-    private void start(Candidate candidate) {
-        start(candidate::start, candidate::closeAsync, candidate::close);
+    private void compete(CompetingRecipe recipe) {
+        synchronized (jobs) {
+            if (isBroken) {
+                recipe.setEligible(false);
+            }
+            recipe.start();
+        }
     }
 
-    private void start(ScheduledJob job) {
-        start(job::start, job::closeAsync, job::close);
-    }
-
-    private void start(Runnable start, Runnable handOver, Runnable awaitEnd) {
-        start.run();
-        started.add(new Started(handOver, awaitEnd));
+    @Override
+    public void onApplicationEvent(AvailabilityChangeEvent<LivenessState> event) {
+        synchronized (jobs) {
+            if (isBroken != (event.getState() == LivenessState.BROKEN)) {
+                isBroken = !isBroken;
+                log.warn(
+                        "This instance {} leaderships, jobs and shards, because its liveness is {}",
+                        isBroken ? "gives up its" : "again competes for",
+                        event.getState());
+                Stream.of(started, elections.values(), jobs.values())
+                        .<CompetingRecipe>flatMap(Collection::stream)
+                        .forEach(recipe -> recipe.setEligible(!isBroken));
+            }
+        }
     }
 
     // ---------------------------------------------------------------- shutdown
@@ -198,13 +204,13 @@ final class RecipeLifecycle implements SmartLifecycle {
         running = false;
         synchronized (jobs) {
             runsJobs = false;
-            Stream.concat(jobs.values().stream(), closing.stream())
-                    .forEach(job -> started.add(new Started(job::closeAsync, job::close)));
+            started.addAll(jobs.values());
+            started.addAll(closing);
             jobs.clear();
         }
-        started.forEach(one -> one.handOver().run());
+        started.forEach(CompetingRecipe::closeAsync);
         endLeaderOnlyWork();
-        started.forEach(one -> one.awaitEnd().run());
+        started.forEach(CompetingRecipe::close);
         started.clear();
     }
 

@@ -143,7 +143,7 @@ final class HandleTable {
     private static List<Handle<?>> jobsAndShards() {
         return List.of(
                 row(ScheduledJob.class, setup -> job().build(setup.client()))
-                        .reads("leadership", "isWaiting")
+                        .reads("leadership", "isWaiting", "setEligible")
                         .queries("view", "viewAsync"),
                 leadership(JobRun.class, HandleTable::run).reads("dueAt", "isRepeated"),
                 watcher(
@@ -151,7 +151,7 @@ final class HandleTable {
                         setup -> setup.client().watchJob(NAME),
                         setup -> job().build(setup.other()).start()),
                 row(ShardOwner.class, setup -> owner().build(setup.client()))
-                        .reads("shards", "shard", "failures", "forcedHandOvers"),
+                        .reads("shards", "shard", "failures", "forcedHandOvers", "setEligible"),
                 leadership(Shard.class, setup -> shard(setup.client(), setup)).reads("index"),
                 watcher(
                         "shards",
@@ -304,7 +304,7 @@ final class HandleTable {
     }
 
     private static <T extends Candidate> Handle<T> candidate(Handle<T> row) {
-        return row.reads("hasLeadership", "leadership", "isWaiting")
+        return row.reads("hasLeadership", "leadership", "isWaiting", "setEligible")
                 .queries("view", "viewAsync")
                 .onEvent(
                         (candidate, listener) -> candidate.onElected(term -> listener.run()),
