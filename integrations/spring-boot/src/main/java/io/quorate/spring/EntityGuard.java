@@ -5,15 +5,18 @@ import jakarta.persistence.metamodel.EntityType;
 import jakarta.persistence.metamodel.ManagedType;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.aopalliance.intercept.Joinpoint;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
 import org.hibernate.Session;
+import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.EntityKey;
 import org.jspecify.annotations.Nullable;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -32,7 +35,9 @@ final class EntityGuard {
 
     private final Method method;
     private final CurrentLease.Hold hold;
-    private final Map<Object, EntitySnapshot> snapshots = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, EntitySnapshot> snapshots = new IdentityHashMap<>();
+    private final List<Session> sessions = new ArrayList<>();
+    private final Set<Object> changed = Collections.newSetFromMap(new IdentityHashMap<>());
     private @Nullable StaleReadException refusal;
 
     EntityGuard(Method method, CurrentLease.Hold hold) {
@@ -69,6 +74,7 @@ final class EntityGuard {
             findChanges();
             if (refusal != null) {
                 refusal.failTransaction();
+                sessions.forEach(this::failFlushes);
             }
         }
         if (refusal != null) {
@@ -82,6 +88,7 @@ final class EntityGuard {
         if (session.getStatistics().getEntityCount() == 0) {
             return;
         }
+        sessions.add(session);
         HibernateEvents.listenTo(session.getSessionFactory());
         Map<Class<?>, ManagedType<?>> types = new HashMap<>();
         entities.getMetamodel().getManagedTypes().forEach(type -> types.put(type.getJavaType(), type));
@@ -142,7 +149,26 @@ final class EntityGuard {
         }
     }
 
+    /** Without a rollback, the refused change stays in the session, and a later transaction would write it. */
+    @SuppressWarnings("serial")
+    private void failFlushes(Session session) {
+        session.addEventListeners(new SessionEventListener() {
+            @Override
+            public void flushStart() {
+                if (refusal != null && entitiesOf(session).stream().anyMatch(changed::contains)) {
+                    throw refusal;
+                }
+            }
+
+            @Override
+            public void partialFlushStart() {
+                flushStart();
+            }
+        });
+    }
+
     private void refuse(Object entity) {
+        changed.add(entity);
         if (refusal == null) {
             refusal = new StaleReadException(
                     method,

@@ -82,16 +82,9 @@ final class EntitySnapshot {
         }
         if (ignoredCollections.contains(collection) || !Hibernate.isInitialized(value)) {
             all.add(collection);
-        } else if (value instanceof Map<?, ?> map) {
-            map.keySet().forEach(key -> addValue(key, all));
-            map.values().forEach(element -> addValue(element, all));
-        } else if (value instanceof Collection<?> elements) {
-            elements.forEach(element -> addValue(element, all));
         } else {
             addValue(value, all);
         }
-        // Marks the end, so that an element cannot move to the next collection unnoticed.
-        all.add(attribute);
     }
 
     private void addValue(@Nullable Object value, List<@Nullable Object> all) {
@@ -105,11 +98,19 @@ final class EntitySnapshot {
             return;
         }
         ManagedType<?> embeddable = types.get(value.getClass());
-        if (embeddable != null) {
+        if (value instanceof Map<?, ?> map) {
+            addValue(map.keySet(), all);
+            addValue(map.values(), all);
+        } else if (value instanceof Collection<?> elements) {
+            all.add(elements.size());
+            elements.forEach(element -> addValue(element, all));
+        } else if (value instanceof Object[] array) {
+            addValue(Arrays.asList(array), all);
+        } else if (embeddable != null) {
             embeddable.getAttributes().forEach(attribute -> addAttribute(value, attribute, all));
         } else {
             all.add(value);
-            // The hash code shows a change inside a mutable value, such as an array or a JSON document.
+            // The hash code shows a change inside another mutable value, such as a date or an array of bytes.
             all.add(Arrays.deepHashCode(new Object[] {value}));
         }
     }

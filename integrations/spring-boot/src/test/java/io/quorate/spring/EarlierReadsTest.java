@@ -114,6 +114,30 @@ final class EarlierReadsTest {
     }
 
     @Test
+    void laterTransactionDoesNotWriteARefusedChange() {
+        JpaRun.inView(factory, () -> {
+            wallet();
+            assertRefused(() -> locks.locked(0, () -> wallet().amount++), "read before the lock");
+            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {}))
+                    .hasStackTraceContaining("read before the lock");
+            assertAmount(0);
+
+            entities.clear();
+            locks.lockedTransaction(0, () -> wallet().amount++);
+        });
+        assertAmount(1);
+    }
+
+    @Test
+    void changeThatKeepsTheHashCodeIsRefused() {
+        SERVER.query("update wallet set seats = '{1, 4}'");
+        JpaRun.inView(factory, () -> {
+            wallet();
+            assertRefused(() -> locks.lockedTransaction(0, () -> wallet().seats.add(0)), "read before the lock");
+        });
+    }
+
+    @Test
     void collectionThatIsLoadedUnderTheLockMayChange() {
         JpaRun.inView(factory, () -> {
             Wallet wallet = wallet();

@@ -22,8 +22,12 @@ import jakarta.persistence.PreUpdate;
 import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
 
 /** The entities of the tests of JPA. */
@@ -93,6 +97,10 @@ final class JpaRows {
 
     @Entity(name = "wallet")
     static class Wallet extends Tagged {
+        /** One column with a mutable value. */
+        @JdbcTypeCode(SqlTypes.ARRAY)
+        Set<Integer> seats = new HashSet<>();
+
         @Embedded
         Limits limits = new Limits();
 

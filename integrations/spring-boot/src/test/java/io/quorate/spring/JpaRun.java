@@ -47,7 +47,7 @@ final class JpaRun {
     boolean changedEarlierRead;
 
     /** When a locked method has changed each row that the rival had changed in between. */
-    private final Map<Row, Long> staleChanges = new IdentityHashMap<>();
+    private final IdentityHashMap<Row, Long> staleChanges = new IdentityHashMap<>();
 
     private final EntityManagerFactory factory;
     private final EntityManager entities;
@@ -56,7 +56,7 @@ final class JpaRun {
     private final Blocks blocks;
     private final int failAfterSteps;
     private final Map<String, List<Long>> rivalCommits = new HashMap<>();
-    private final Map<Object, Long> collectionsLoadedAt = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Long> collectionsLoadedAt = new IdentityHashMap<>();
     private final Map<Integer, Long> heldSince = new HashMap<>();
 
     /** When the request got the newest lock whose method is running, or 0. */
