@@ -1,6 +1,5 @@
 package io.quorate.remote;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.primitives.Ints;
@@ -17,8 +16,6 @@ import org.apache.curator.RetrySleeper;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.utils.ThreadUtils;
-import org.apache.curator.utils.ZookeeperFactory;
-import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
@@ -139,7 +136,7 @@ final class Connection {
 
     /** Returns the handle. Only after {@link #start()}. */
     ZooKeeper zooKeeper() {
-        return requireNonNull(handle.zooKeeper, "not started");
+        return handle.zooKeeper();
     }
 
     /** Ends the session if a server answers within the connection timeout, and joins the threads. */
@@ -181,64 +178,6 @@ final class Connection {
 
     private static int millis(Duration duration) {
         return Math.max(1, Ints.saturatedCast(TimeUnit.MILLISECONDS.convert(duration)));
-    }
-
-    /**
-     * Creates one handle, and passes its events to the adapter before Curator reacts.
-     *
-     * <p>Curator does not receive disconnections. If one lasts for a session timeout by its own clock, it would inject
-     * an expiry into the handle, which cannot be switched off. Only the servers decide whether a session has expired,
-     * and after an outage of the whole ensemble they keep it alive. Curator does not receive expiries either, because
-     * it would create a new handle.
-     */
-    private static final class PinnedHandle implements ZookeeperFactory {
-
-        private final ZookeeperFactory delegate;
-        private final Watcher watcher;
-        private volatile @Nullable ZooKeeper zooKeeper;
-
-        PinnedHandle(ZookeeperFactory delegate, Watcher watcher) {
-            this.delegate = delegate;
-            this.watcher = watcher;
-        }
-
-        @Override
-        public ZooKeeper newZooKeeper(String connectString, int sessionTimeout, Watcher curator, boolean canBeReadOnly)
-                throws Exception {
-            return pin(delegate.newZooKeeper(connectString, sessionTimeout, observed(curator), false));
-        }
-
-        @Override
-        public ZooKeeper newZooKeeper(
-                String connectString,
-                int sessionTimeout,
-                Watcher curator,
-                boolean canBeReadOnly,
-                ZKClientConfig clientConfig)
-                throws Exception {
-            return pin(delegate.newZooKeeper(connectString, sessionTimeout, observed(curator), false, clientConfig));
-        }
-
-        private Watcher observed(Watcher curator) {
-            if (zooKeeper != null) {
-                throw new IllegalStateException("the session has ended and is not replaced");
-            }
-            return (WatchedEvent event) -> {
-                watcher.process(event);
-                if (isForCurator(event.getState())) {
-                    curator.process(event);
-                }
-            };
-        }
-
-        private static boolean isForCurator(Watcher.Event.KeeperState state) {
-            return state != Watcher.Event.KeeperState.Disconnected && state != Watcher.Event.KeeperState.Expired;
-        }
-
-        private ZooKeeper pin(ZooKeeper made) {
-            zooKeeper = made;
-            return made;
-        }
     }
 
     /** Never retries. The adapter decides about retries itself. */
