@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.primitives.Ints;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.quorate.Subscription;
 import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,6 +15,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.RetryPolicy;
 import org.apache.curator.RetrySleeper;
+import org.apache.curator.framework.AuthInfo;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.utils.ThreadUtils;
@@ -43,12 +46,14 @@ final class Connection {
 
     private final CuratorFramework curator;
     private final PinnedHandle handle;
+    private final List<AuthInfo> logins;
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
     Connection(ZooKeeperOptions config, Duration sessionTimeout, Watcher watcher) {
         CuratorFrameworkFactory.Builder builder = builder(config);
         ZKClientConfig client = clientConfig(config, builder.getZkClientConfig());
         handle = new PinnedHandle(builder.getZookeeperFactory(), watcher);
+        logins = requireNonNullElse(builder.getAuthInfos(), List.of());
         curator = builder.sessionTimeoutMs(millis(sessionTimeout))
                 // Curator logs a warning if it is longer than the session timeout. Opening has a timeout of its own.
                 .connectionTimeoutMs(Math.min(millis(config.connectionTimeout()), millis(sessionTimeout)))
@@ -137,6 +142,36 @@ final class Connection {
     /** Returns the handle. Only after {@link #start()}. */
     ZooKeeper zooKeeper() {
         return handle.zooKeeper();
+    }
+
+    /** Writes through another server on a new thread, which runs the action once a quorum has confirmed the write. */
+    Subscription probe(Runnable whenConfirmed) {
+        Probe probe = new Probe(
+                watcher -> {
+                    ZooKeeper second = handle.openSecond(watcher);
+                    logins.forEach(login -> second.addAuthInfo(login.getScheme(), login.getAuth()));
+                    return second;
+                },
+                whenConfirmed);
+        inBackground("quorate-probe", probe);
+        return probe;
+    }
+
+    /** Makes the client connect to another server. Does not block. */
+    void leaveServer() {
+        inBackground("quorate-reconnect", handle::leaveServer);
+    }
+
+    private void inBackground(String name, Runnable work) {
+        threads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
+        Thread thread = new Thread(work, name);
+        thread.setDaemon(true);
+        threads.add(thread);
+        try {
+            thread.start();
+        } catch (OutOfMemoryError e) {
+            log.warn("No thread can be started to check a server that does not answer", e);
+        }
     }
 
     /** Ends the session if a server answers within the connection timeout, and joins the threads. */

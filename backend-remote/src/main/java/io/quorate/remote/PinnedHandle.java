@@ -2,12 +2,16 @@ package io.quorate.remote;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.spi.kit.BackendText;
+import java.io.IOException;
+import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.utils.ZookeeperFactory;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Creates one handle, and passes its events to the adapter before Curator reacts.
@@ -19,9 +23,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class PinnedHandle implements ZookeeperFactory {
 
+    private static final Logger log = BackendText.logger(PinnedHandle.class);
+
+    private static final int SHORT_TIMEOUT_MILLIS = 2_000;
+    private static final int PROBE_TIMEOUT_MILLIS = 15_000;
+
     private final ZookeeperFactory delegate;
     private final Watcher watcher;
     private volatile @Nullable ZooKeeper zooKeeper;
+    private volatile String servers = "";
+
+    /** Null if the user's factory has created the handle. */
+    private volatile @Nullable ServerRotation rotation;
 
     PinnedHandle(ZookeeperFactory delegate, Watcher watcher) {
         this.delegate = delegate;
@@ -42,7 +55,13 @@ final class PinnedHandle implements ZookeeperFactory {
             boolean canBeReadOnly,
             ZKClientConfig clientConfig)
             throws Exception {
-        return pin(delegate.newZooKeeper(connectString, sessionTimeout, observed(curator), false, clientConfig));
+        servers = connectString;
+        if (delegate != CuratorFrameworkFactory.builder().getZookeeperFactory()) {
+            return pin(delegate.newZooKeeper(connectString, sessionTimeout, observed(curator), false, clientConfig));
+        }
+        ServerRotation own = new ServerRotation(connectString, sessionTimeout);
+        rotation = own;
+        return pin(new ZooKeeper(connectString, sessionTimeout, observed(curator), false, own, clientConfig));
     }
 
     private Watcher observed(Watcher curator) {
@@ -64,6 +83,36 @@ final class PinnedHandle implements ZookeeperFactory {
     /** Returns the handle, once Curator has started. */
     ZooKeeper zooKeeper() {
         return requireNonNull(zooKeeper, "not started");
+    }
+
+    /** Opens another session with the same TLS and SASL settings, if possible on another server. */
+    ZooKeeper openSecond(Watcher second) throws IOException {
+        ServerRotation own = rotation;
+        return own == null
+                // The current server is unknown. A short timeout makes the client skip it if it is silent.
+                ? new ZooKeeper(
+                        servers, SHORT_TIMEOUT_MILLIS, second, zooKeeper().getClientConfig())
+                : new ZooKeeper(
+                        own.otherServers(),
+                        Math.min(zooKeeper().getSessionTimeout(), PROBE_TIMEOUT_MILLIS),
+                        second,
+                        zooKeeper().getClientConfig());
+    }
+
+    /** Closes the socket, so that the client connects to the next server. May block. */
+    void leaveServer() {
+        ServerRotation own = rotation;
+        try {
+            if (own == null) {
+                zooKeeper().getTestable().closeSocket();
+            } else {
+                own.leave(zooKeeper());
+            }
+            // The client's thread notices the closed socket only when it has something to send.
+            zooKeeper().exists("/", false, (code, path, context, stat) -> {}, null);
+        } catch (IOException | NoSuchMethodError e) {
+            log.warn("The client cannot leave its server. With your own ZookeeperFactory, that needs version 3.9", e);
+        }
     }
 
     private ZooKeeper pin(ZooKeeper made) {

@@ -64,6 +64,7 @@ final class Renewal {
     private final long provenNanos;
 
     private @Nullable Subscription timer;
+    private Runnable whenDue = () -> {};
     private int inFlight;
     private boolean defersNodes;
     private long lastProofSent;
@@ -158,8 +159,14 @@ final class Renewal {
         return defersNodes;
     }
 
-    /** Begins to renew the session. */
-    void start() {
+    /** Returns whether a write awaits its reply. */
+    boolean isWaiting() {
+        return inFlight > 0;
+    }
+
+    /** Begins to renew the session. The action runs each time that a renewal is due. */
+    void start(Runnable whenDue) {
+        this.whenDue = whenDue;
         write();
         arm();
     }
@@ -206,6 +213,7 @@ final class Renewal {
             write();
         }
         if (dispatcher.isConnected()) {
+            whenDue.run();
             timer = eventLoop.schedule(this::renew, Duration.ofNanos(intervalNanos));
         }
     }

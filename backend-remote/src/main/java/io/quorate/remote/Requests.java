@@ -43,6 +43,7 @@ final class Requests {
     private final Dispatcher dispatcher;
     private final RequestLimit limit;
     private final Runnable whenExpired;
+    private long replies;
 
     /**
      * Creates the sender for one ZooKeeper handle.
@@ -60,6 +61,11 @@ final class Requests {
         this.eventLoop = eventLoop;
         this.dispatcher = dispatcher;
         this.whenExpired = whenExpired;
+    }
+
+    /** Returns the number of replies so far. */
+    long replies() {
+        return replies;
     }
 
     /**
@@ -213,6 +219,7 @@ final class Requests {
             if (dispatcher.epoch() != epoch) {
                 return;
             }
+            replies++;
             @Nullable Code known = Code.get(rc);
             Code code = known == null ? Code.SYSTEMERROR : known;
             switch (code) {

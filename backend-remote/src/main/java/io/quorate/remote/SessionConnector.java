@@ -274,7 +274,7 @@ final class SessionConnector implements Watcher {
                 servers,
                 () -> whenOver.accept(this));
         session = opened;
-        made.renewal().start();
+        opened.startRenewing();
         if (!result.settle(opened)) {
             opened.startClosing();
         }

@@ -61,6 +61,7 @@ final class ZooKeeperSession implements Session {
     private final Connection connection;
     private final Duration closeTimeout;
     private final LostSessionCheck lostCheck;
+    private final StallCheck stallCheck;
     private final Runnable whenEnded;
     private final SessionArguments arguments;
     private final SessionLifecycle lifecycle;
@@ -90,6 +91,7 @@ final class ZooKeeperSession implements Session {
                 servers,
                 context.renewal()::revision,
                 this::lost);
+        this.stallCheck = new StallCheck(context, connection, options.timeout());
         this.whenEnded = whenEnded;
         this.arguments = new SessionArguments(context.id(), options, capabilities);
         this.lifecycle = new SessionLifecycle(context.id());
@@ -259,6 +261,11 @@ final class ZooKeeperSession implements Session {
         return value == null ? 0 : value.size();
     }
 
+    /** Called once, on the event loop. */
+    void startRenewing() {
+        context.renewal().start(stallCheck::watch);
+    }
+
     /** Handles the loss of the connection. Called on the event loop. */
     void suspended() {
         if (state() != SessionState.CONNECTED || closer != null) {
@@ -267,6 +274,7 @@ final class ZooKeeperSession implements Session {
         context.dispatcher().disconnected();
         context.slots().disconnected();
         context.renewal().disconnected();
+        stallCheck.stop();
         lifecycle.publish(SessionState.SUSPENDED);
         if (draining) {
             finishClose();
@@ -305,6 +313,7 @@ final class ZooKeeperSession implements Session {
     private void end(SessionState terminal, QuorateException cause) {
         lostCheck.stop();
         context.renewal().stop();
+        stallCheck.stop();
         // Published first, so that listeners and callers that notice the end see this state.
         lifecycle.publish(terminal, () -> {
             context.watches().end();
@@ -352,6 +361,8 @@ final class ZooKeeperSession implements Session {
     }
 
     private void closeConnection(Runnable then) {
+        context.renewal().stop();
+        stallCheck.stop();
         closer = connection.closeOnThread("quorate-close-" + id(), then);
     }
 

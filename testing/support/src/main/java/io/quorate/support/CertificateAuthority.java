@@ -17,7 +17,9 @@ public final class CertificateAuthority {
         /** An RSA key. */
         PKCS1,
         /** An elliptic curve key. */
-        SEC1
+        SEC1,
+        /** An RSA key in the only format that ZooKeeper reads. */
+        PKCS8
     }
 
     private final Path directory;
@@ -38,9 +40,11 @@ public final class CertificateAuthority {
         Files.copy(directory.resolve("ca.crt"), secret.resolve("ca.crt"));
         openssl(
                 secret,
-                format == KeyFormat.PKCS1
-                        ? "genrsa -traditional -out tls.key 2048"
-                        : "ecparam -name prime256v1 -genkey -noout -out tls.key");
+                switch (format) {
+                    case PKCS1 -> "genrsa -traditional -out tls.key 2048";
+                    case SEC1 -> "ecparam -name prime256v1 -genkey -noout -out tls.key";
+                    case PKCS8 -> "genpkey -algorithm RSA -out tls.key";
+                });
         openssl(
                 secret,
                 "req -x509 -key tls.key -CA ca.crt -CAkey ../ca.key -subj /CN=pod -out tls.crt -days " + days

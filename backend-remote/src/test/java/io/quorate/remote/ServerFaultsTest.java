@@ -1,0 +1,267 @@
+package io.quorate.remote;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.Quorate;
+import io.quorate.lease.LockLease;
+import io.quorate.remote.ServerProcesses.Fault;
+import io.quorate.spi.Backend;
+import io.quorate.support.CertificateAuthority;
+import io.quorate.support.Full;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreMutex;
+import org.apache.curator.framework.state.ConnectionState;
+import org.apache.curator.retry.ExponentialBackoffRetry;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Compares Quorate's lock with Curator's on three server processes, of which one fails. Each server has two holders of
+ * each library, and a rival waits for each lock. The test prints who kept a lock, and how long the hand-over took.
+ *
+ * <p>One difference is intended. If the leader falls silent, the servers need 10 seconds to replace it. That is longer
+ * than a lease is proven with the default session timeout.
+ */
+@Full
+@Isolated
+final class ServerFaultsTest {
+
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
+
+    /** A client may try the silent server first, and pauses before each attempt. */
+    private static final Duration LONGEST_RECONNECTION = Duration.ofSeconds(9);
+
+    /** Curator asks for 60 seconds, and servers grant 40 by default. */
+    private static final int CURATOR_TIMEOUT_MILLIS = 40_000;
+
+    private static final int HOLDERS_PER_SERVER = 2;
+
+    @TempDir
+    private Path directory;
+
+    @AutoClose("shutdownNow")
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    private final AtomicInteger rounds = new AtomicInteger();
+    private final List<AutoCloseable> clients = new CopyOnWriteArrayList<>();
+    private final Map<String, String> tls = new HashMap<>();
+    private Duration sessionTimeout = DEFAULT_TIMEOUT;
+
+    private interface Locks {
+        Held acquire(String name) throws Exception;
+    }
+
+    private record Held(BooleanSupplier isHeld, AutoCloseable release) {}
+
+    /** A holder, and the time at which its rival got the lock. */
+    private record Contest(Held holder, Future<Long> rival, AtomicBoolean overlapped) {
+        boolean isKept() {
+            return holder.isHeld().getAsBoolean() && !rival.isDone();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void oneBadServerCostsNoLock(Fault fault) throws Exception {
+        try (ServerProcesses servers = new ServerProcesses(directory, tls)) {
+            // The leader comes last, because its fault changes the roles.
+            int leader = servers.awaitLeader();
+            for (int next = 1; next <= ServerProcesses.SIZE; next++) {
+                compare(servers, fault, (leader + next) % ServerProcesses.SIZE);
+            }
+        }
+    }
+
+    @Test
+    void slowEnsembleCostsNoLock() throws Exception {
+        try (ServerProcesses servers = new ServerProcesses(directory, tls)) {
+            compare(servers, Fault.SLOW, 0, 1, 2);
+        }
+    }
+
+    /** The servers replace the leader after 10 seconds. If they first try it again, they need 30. */
+    @ParameterizedTest
+    @ValueSource(ints = {70, 130})
+    void longSessionSurvivesAFrozenLeader(int seconds) throws Exception {
+        sessionTimeout = Duration.ofSeconds(seconds);
+        try (ServerProcesses servers = new ServerProcesses(directory, tls)) {
+            compare(servers, Fault.FROZEN, servers.awaitLeader());
+        }
+    }
+
+    @Test
+    void frozenFollowerCostsNoLockOverTls() throws Exception {
+        Path secret = new CertificateAuthority(directory.resolve("tls"))
+                .issue("localhost", CertificateAuthority.MEMBER, 1, CertificateAuthority.KeyFormat.PKCS8);
+        Path both = Files.writeString(
+                secret.resolve("both.pem"),
+                Files.readString(secret.resolve("tls.key")) + Files.readString(secret.resolve("tls.crt")));
+        tls.put("zookeeper.ssl.keyStore.location", both.toString());
+        tls.put("zookeeper.ssl.trustStore.location", secret.resolve("ca.crt").toString());
+        tls.put("zookeeper.ssl.trustStore.type", "PEM");
+        tls.put("zookeeper.ssl.hostnameVerification", "false");
+        try (ServerProcesses servers = new ServerProcesses(directory, tls)) {
+            tls.put(ZKClientConfig.SECURE_CLIENT, "true");
+            tls.put(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
+            compare(servers, Fault.FROZEN, (servers.awaitLeader() + 1) % ServerProcesses.SIZE);
+        }
+    }
+
+    private void compare(ServerProcesses servers, Fault fault, int... victims) throws Exception {
+        int leader = servers.awaitLeader();
+        boolean hitsLeader = IntStream.of(victims).anyMatch(victim -> victim == leader);
+        List<Contest> quorate = new ArrayList<>();
+        List<Contest> curator = new ArrayList<>();
+        try {
+            for (int server = 0; server < ServerProcesses.SIZE; server++) {
+                servers.admitOnlyTo(server);
+                Future<List<Contest>> others = threads.submit(() -> contests(() -> curator(servers)));
+                quorate.addAll(contests(() -> quorate(servers)));
+                curator.addAll(others.get());
+            }
+            servers.admitOnlyTo(-1);
+            for (int victim : victims) {
+                servers.set(fault, victim, true);
+            }
+            boolean leaderIsSilent = hitsLeader && (fault == Fault.FROZEN || fault == Fault.CUT_OFF_FROM_SERVERS);
+            Duration outage = leaderIsSilent ? servers.awaitSuccessorOf(leader) : Duration.ZERO;
+            // By then, each proof from before the fault has ended, and ZooKeeper's client has noticed a silent server.
+            Duration observed = Duration.ofSeconds(5).plus(sessionTimeout.dividedBy(2));
+            await().pollDelay(observed).atMost(observed.multipliedBy(2)).until(() -> true);
+
+            long kept = quorate.stream().filter(Contest::isKept).count();
+            System.out.printf(
+                    "| %s, %s%s, session of %d s, no leader for %d s | %s | %s |%n",
+                    victims.length > 1 ? "all" : hitsLeader ? "leader" : "follower",
+                    fault,
+                    tls.isEmpty() ? "" : ", TLS",
+                    sessionTimeout.toSeconds(),
+                    outage.toSeconds(),
+                    handOver(curator),
+                    handOver(quorate));
+            assertThat(quorate).noneMatch(contest -> contest.overlapped().get(), "two holders");
+            // The last proof lasts for at least 30 % of the timeout.
+            Duration survived = sessionTimeout.multipliedBy(3).dividedBy(10).minus(LONGEST_RECONNECTION);
+            if (!leaderIsSilent || outage.compareTo(survived) < 0) {
+                assertThat(kept).as("locks that Quorate kept").isEqualTo(quorate.size());
+            }
+        } finally {
+            for (int victim : victims) {
+                servers.set(fault, victim, false);
+            }
+            threads.invokeAll(clients.stream().map(ServerFaultsTest::closing).toList());
+            clients.clear();
+        }
+    }
+
+    /** Opens holders and their rivals, which all connect to the server that admits them. */
+    private List<Contest> contests(Callable<Locks> open) throws Exception {
+        List<Future<Locks>> opened = IntStream.rangeClosed(0, HOLDERS_PER_SERVER)
+                .mapToObj(client -> threads.submit(open))
+                .toList();
+        Locks rival = opened.get(HOLDERS_PER_SERVER).get();
+        List<Contest> contests = new ArrayList<>();
+        for (Future<Locks> holder : opened.subList(0, HOLDERS_PER_SERVER)) {
+            String name = "/lock-" + rounds.incrementAndGet();
+            Held held = holder.get().acquire(name);
+            AtomicBoolean overlapped = new AtomicBoolean();
+            Future<Long> granted = threads.submit(() -> {
+                rival.acquire(name);
+                overlapped.set(held.isHeld().getAsBoolean());
+                return System.nanoTime();
+            });
+            contests.add(new Contest(held, granted, overlapped));
+        }
+        return contests;
+    }
+
+    /** Releases all locks while the fault lasts. Returns how many were kept, and the longest wait of a rival. */
+    private String handOver(List<Contest> contests) throws Exception {
+        long kept = contests.stream().filter(Contest::isKept).count();
+        long start = System.nanoTime();
+        // A failed release shows as a rival that never gets the lock.
+        contests.forEach(contest ->
+                threads.execute(new FutureTask<>(closing(contest.holder().release()))));
+        long longest = 0;
+        for (Contest contest : contests) {
+            longest = Math.max(longest, contest.rival().get(2, MINUTES) - start);
+        }
+        return "%d of %d | %d ms".formatted(kept, contests.size(), MILLISECONDS.convert(Duration.ofNanos(longest)));
+    }
+
+    private static Callable<Boolean> closing(AutoCloseable resource) {
+        return () -> {
+            resource.close();
+            return true;
+        };
+    }
+
+    private Locks quorate(ServerProcesses servers) throws InterruptedException {
+        Backend backend = ZooKeeperBackend.create(ZooKeeperOptions.builder(servers.connectString())
+                .clientProperties(tls)
+                .maxSessionTimeout(sessionTimeout)
+                .build());
+        Quorate client = Quorate.builder().sessionTimeout(sessionTimeout).open(backend);
+        clients.add(() -> {
+            client.close();
+            backend.close();
+        });
+        return name -> {
+            LockLease lease = client.lock(name).acquire();
+            return new Held(lease::isHeld, lease);
+        };
+    }
+
+    private Locks curator(ServerProcesses servers) throws InterruptedException {
+        ZKClientConfig config = new ZKClientConfig();
+        tls.forEach(config::setProperty);
+        CuratorFramework client = CuratorFrameworkFactory.builder()
+                .connectString(servers.connectString())
+                .sessionTimeoutMs(CURATOR_TIMEOUT_MILLIS)
+                .retryPolicy(new ExponentialBackoffRetry(1_000, 3))
+                .zookeeperFactory((all, timeout, watcher, readOnly) -> new ZooKeeper(all, timeout, watcher, config))
+                // It would replace the proxies with the servers' own addresses.
+                .ensembleTracker(false)
+                .build();
+        clients.add(client);
+        AtomicBoolean lost = new AtomicBoolean();
+        client.getConnectionStateListenable()
+                .addListener((same, state) -> lost.compareAndSet(false, state == ConnectionState.LOST));
+        client.start();
+        client.blockUntilConnected();
+        return name -> {
+            // Unlike InterProcessMutex, any thread may release it.
+            InterProcessSemaphoreMutex mutex = new InterProcessSemaphoreMutex(client, "/curator" + name);
+            mutex.acquire();
+            return new Held(() -> !lost.get(), mutex::release);
+        };
+    }
+}

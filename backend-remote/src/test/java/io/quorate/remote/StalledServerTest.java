@@ -1,0 +1,75 @@
+package io.quorate.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.Key;
+import io.quorate.remote.testing.ZooKeeperProxy;
+import io.quorate.remote.testing.ZooKeeperServers;
+import io.quorate.spi.Backend;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionOptions;
+import io.quorate.spi.SessionState;
+import io.quorate.support.Gate;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Two proxies of one server stand for two servers. {@link ServerFaultsTest} has real faults and the default timeout.
+ */
+@Gate
+final class StalledServerTest {
+
+    /** ZooKeeper's client itself leaves a silent server after 20 seconds, and a proof lasts for 14. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @AutoClose
+    private final ZooKeeperServers server = ZooKeeperServers.standalone(Duration.ofSeconds(2));
+
+    @AutoClose
+    private final ZooKeeperProxy first = ZooKeeperProxy.start(server.address(0));
+
+    @AutoClose
+    private final ZooKeeperProxy second = ZooKeeperProxy.start(server.address(0));
+
+    private final ZooKeeperOptions.Builder options =
+            ZooKeeperOptions.builder(first.connectString() + "," + second.connectString());
+
+    StalledServerTest() throws Exception {}
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sessionLeavesASilentServerWhileItIsProven(boolean ownFactory) throws Exception {
+        if (ownFactory) {
+            options.curator(() -> CuratorFrameworkFactory.builder()
+                    .zookeeperFactory(
+                            (servers, timeout, watcher, readOnly) -> new ZooKeeper(servers, timeout, watcher)));
+        }
+        try (Backend backend = ZooKeeperBackend.create(options.build());
+                Session session = backend.open(
+                                SessionOptions.builder("ana").timeout(TIMEOUT).build())
+                        .get()) {
+            List<Boolean> provenWhenSuspended = new CopyOnWriteArrayList<>();
+            session.onState(state -> {
+                if (state == SessionState.SUSPENDED) {
+                    provenWhenSuspended.add(
+                            session.provenUntilNanos() - session.ticker().nanos() > 0);
+                }
+            });
+            (first.connections() > 0 ? first : second).hang();
+
+            await().atMost(TIMEOUT).until(() -> !provenWhenSuspended.isEmpty());
+            assertThat(provenWhenSuspended).containsExactly(true);
+            assertThat(session.get(Key.of("/absent"), Read.LATEST).get()).isEmpty();
+            first.resume();
+            second.resume();
+        }
+    }
+}
