@@ -8,7 +8,7 @@ import org.apache.zookeeper.Op;
  * Splits the reading of many nodes into requests.
  *
  * <p>A request stays below the limit of the servers, and a reply below the limit of the client, even if the values have
- * grown in the meantime: {@value #MOST} times the largest value is less than {@link Connection} accepts.
+ * grown in the meantime: {@value #MOST} times the largest value is less than the client accepts.
  */
 final class Chunks {
 

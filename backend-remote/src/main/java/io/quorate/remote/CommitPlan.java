@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.TreeSet;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
-import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
 
 /** One transaction of ZooKeeper, with the purpose of each of its operations. */
@@ -49,14 +48,14 @@ final class CommitPlan {
     /** The most characters that a server appends to the name of a sequential node. */
     private static final int SEQUENCE_LENGTH = 11;
 
-    private final List<ACL> acl;
+    private final AccessLists acl;
     private final List<Op> ops = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
     private final TreeSet<Integer> bumps = new TreeSet<>();
     private long bytes;
     private long ownedBytes;
 
-    CommitPlan(List<ACL> acl) {
+    CommitPlan(AccessLists acl) {
         this.acl = acl;
     }
 
@@ -101,7 +100,7 @@ final class CommitPlan {
     }
 
     private void create(Purpose purpose, int index, String path, byte @Nullable [] data, CreateMode mode) {
-        add(Op.create(path, data, acl, mode), purpose, index, length(data));
+        add(Op.create(path, data, acl.of(path), mode), purpose, index, length(data));
         if (mode.isEphemeral()) {
             ownedBytes += OwnedPaths.size(path) + (mode.isSequential() ? SEQUENCE_LENGTH : 0);
         }

@@ -337,7 +337,7 @@ final class EnqueueOperation extends SlottedWrite {
             for (String level : levels) {
                 if (!PathMapping.isAtOrBelow(context.paths().privateRoot(), level) && created.add(level)) {
                     List<Op> creation = List.of(
-                            Op.create(level, null, context.acl(), CreateMode.CONTAINER),
+                            Op.create(level, null, context.acl().of(level), CreateMode.CONTAINER),
                             context.stripes().bump(IncarnationStripes.stripeOf(level)));
                     context.requests()
                             .multi(

@@ -8,7 +8,6 @@ import java.util.Optional;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
-import org.apache.zookeeper.data.ACL;
 
 /**
  * The adapter's own nodes below the namespace of the backend.
@@ -23,9 +22,9 @@ final class Layout {
     private static final byte[] NO_DATA = new byte[0];
 
     private final String root;
-    private final List<ACL> acl;
+    private final AccessLists acl;
 
-    Layout(String root, List<ACL> acl) {
+    Layout(String root, AccessLists acl) {
         this.root = root;
         this.acl = acl;
     }
@@ -73,7 +72,7 @@ final class Layout {
     }
 
     private Op creation(String path) {
-        return Op.create(path, NO_DATA, acl, CreateMode.PERSISTENT);
+        return Op.create(path, NO_DATA, acl.of(path), CreateMode.PERSISTENT);
     }
 
     /** Returns the request that reads every persistent node. */

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.spi.kit.BackendText;
 import java.io.IOException;
-import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.utils.DefaultZookeeperFactory;
 import org.apache.curator.utils.ZookeeperFactory;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
@@ -56,7 +56,7 @@ final class PinnedHandle implements ZookeeperFactory {
             ZKClientConfig clientConfig)
             throws Exception {
         servers = connectString;
-        if (delegate != CuratorFrameworkFactory.builder().getZookeeperFactory()) {
+        if (delegate.getClass() != DefaultZookeeperFactory.class) {
             return pin(delegate.newZooKeeper(connectString, sessionTimeout, observed(curator), false, clientConfig));
         }
         ServerRotation own = new ServerRotation(connectString, sessionTimeout);

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.zookeeper.client.ConnectStringParser;
 
 /**
  * Reads the servers of a connect string.
@@ -75,6 +76,21 @@ final class ServerAddresses {
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(",", "", connectString.substring(chroot)));
+    }
+
+    /** Returns the chroot of any connect string; empty if it has none. */
+    static String chroot(String connectString) {
+        String chroot = connectString.substring((connectString + "/").indexOf('/'));
+        return chroot.equals("/") ? "" : chroot;
+    }
+
+    /** Returns the servers of a connect string that ZooKeeper's client accepts, each of them once. */
+    static List<HostAndPort> lenient(String connectString) {
+        return new ConnectStringParser(connectString)
+                .getServerAddresses().stream()
+                        .map(server -> HostAndPort.fromParts(server.getHostString(), server.getPort()))
+                        .distinct()
+                        .toList();
     }
 
     private static HostAndPort server(String text) {

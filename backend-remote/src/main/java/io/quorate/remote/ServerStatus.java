@@ -41,8 +41,12 @@ record ServerStatus(Member member, OptionalLong zxid, String answer) {
             return parse(server.toString(), answer);
         } catch (IOException | SSLContextException e) {
             log.debug("{} does not answer", server, e);
-            return unknown(server.toString(), Role.UNREACHABLE);
+            return unreachable(server);
         }
+    }
+
+    static ServerStatus unreachable(HostAndPort server) {
+        return unknown(server.toString(), Role.UNREACHABLE);
     }
 
     /** Reads an answer. */

@@ -1,17 +1,24 @@
 package io.quorate.remote;
 
+import static java.util.concurrent.CompletableFuture.supplyAsync;
+
 import com.google.common.base.Suppliers;
 import com.google.common.net.HostAndPort;
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.curator.utils.ThreadUtils;
 import org.apache.zookeeper.client.ZKClientConfig;
 
@@ -20,10 +27,11 @@ final class Servers implements AutoCloseable {
 
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final Duration STRAGGLER_TIMEOUT = Duration.ofMillis(500);
+
     private static final int THREADS = 8;
 
-    private final List<HostAndPort> servers;
-    private final Supplier<ZKClientConfig> client;
+    private volatile Supplier<CuratorSettings> settings;
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS,
             THREADS,
@@ -33,18 +41,69 @@ final class Servers implements AutoCloseable {
             ThreadUtils.newThreadFactory("quorate-zookeeper-status"));
 
     Servers(ZooKeeperOptions options) {
-        servers = options.servers();
-        client = Suppliers.memoize(() -> Connection.clientConfig(options));
+        settings = Suppliers.memoize(() -> new CuratorSettings(options));
         threads.allowCoreThreadTimeOut(true);
     }
 
+    /** Returns the settings of the latest session, or those of a new builder if there was no session. */
+    CuratorSettings settings() {
+        return settings.get();
+    }
+
+    /** Follows the servers of a new session, whose ensemble provider has started. */
+    void follow(CuratorSettings latest) {
+        settings = () -> latest;
+    }
+
+    List<HostAndPort> addresses() {
+        return ServerAddresses.lenient(settings().connectString());
+    }
+
+    private ZKClientConfig client() {
+        return Connection.clientConfig(settings());
+    }
+
     /**
-     * Asks every server for its status. A server that does not answer within two seconds counts as unreachable.
+     * Finds out why each server accepts no session.
+     *
+     * @throws java.util.concurrent.RejectedExecutionException if this is closed
+     */
+    CompletableFuture<List<ServerProbe>> probes(Duration atMost) {
+        return each(server -> ServerProbe.of(server, client(), Collections.min(List.of(atMost, STATUS_TIMEOUT))));
+    }
+
+    /**
+     * Asks every server for its status. A server counts as unreachable if it does not answer within two seconds, or
+     * within half a second after another one that serves. So one frozen server does not fail a health check.
      *
      * @throws java.util.concurrent.RejectedExecutionException if this is closed
      */
     CompletableFuture<List<ServerStatus>> statuses() {
-        return each(server -> ServerStatus.ask(server, client.get(), STATUS_TIMEOUT));
+        List<HostAndPort> servers = addresses();
+        List<CompletableFuture<ServerStatus>> answers = servers.stream()
+                .map(server -> supplyAsync(() -> ServerStatus.ask(server, client(), STATUS_TIMEOUT), threads))
+                .toList();
+        CompletableFuture<Void> all = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<Boolean> anyServes = new CompletableFuture<>();
+        answers.forEach(
+                answer -> answer.thenAccept(status -> status.zxid().ifPresent(zxid -> anyServes.complete(true))));
+        return supplyAsync(
+                () -> {
+                    CompletableFuture.anyOf(all, anyServes).join();
+                    awaitBriefly(all);
+                    return IntStream.range(0, servers.size())
+                            .mapToObj(i -> answers.get(i).getNow(ServerStatus.unreachable(servers.get(i))))
+                            .toList();
+                },
+                threads);
+    }
+
+    private static void awaitBriefly(CompletableFuture<?> answers) {
+        try {
+            Uninterruptibles.getUninterruptibly(answers, STRAGGLER_TIMEOUT);
+        } catch (ExecutionException | TimeoutException e) {
+            // The caller inspects each answer.
+        }
     }
 
     /**
@@ -67,8 +126,8 @@ final class Servers implements AutoCloseable {
     }
 
     private <T> CompletableFuture<List<T>> each(Function<HostAndPort, T> question) {
-        List<CompletableFuture<T>> answers = servers.stream()
-                .map(server -> CompletableFuture.supplyAsync(() -> question.apply(server), threads))
+        List<CompletableFuture<T>> answers = addresses().stream()
+                .map(server -> supplyAsync(() -> question.apply(server), threads))
                 .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());

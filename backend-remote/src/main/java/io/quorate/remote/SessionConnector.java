@@ -1,5 +1,7 @@
 package io.quorate.remote;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.net.HostAndPort;
 import io.quorate.AccessDeniedException;
 import io.quorate.BackendUnavailableException;
@@ -13,32 +15,29 @@ import io.quorate.spi.kit.BackendText;
 import io.quorate.spi.kit.OperationFuture;
 import io.quorate.spi.kit.SessionEventLoop;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException.Code;
-import org.apache.zookeeper.Op;
-import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Opens one session, and afterwards reports the changes of its connection to it.
  *
- * <p>Once there is a connection, one round trip creates slot 0 and reads the nodes that the adapter keeps for itself.
- * Only the first session of an ensemble has to create them.
+ * <p>Opening has two steps, each with its own timeout and error: the connection, and the {@link Preparation}.
  */
 final class SessionConnector implements Watcher {
 
     private static final Logger log = BackendText.logger(SessionConnector.class);
 
-    private static final byte[] NO_DATA = new byte[0];
+    private static final String LOGIN_FAILED =
+            "the SASL login failed; check the section Client of the JAAS configuration, and"
+                    + " the log of ZooKeeper's client";
 
     private final ZooKeeperOptions config;
     private final Capabilities capabilities;
@@ -50,9 +49,12 @@ final class SessionConnector implements Watcher {
     private final OperationFuture<Session> result;
     private @Nullable Connection connection;
     private @Nullable Subscription timer;
-    private @Nullable SessionContext context;
+    private @Nullable CuratorSettings settings;
+    private @Nullable StartDiagnosis diagnosis;
+    private @Nullable Preparation preparation;
     private volatile @Nullable ZooKeeperSession session;
     private boolean failed;
+    private boolean lacksLogin;
 
     /**
      * Creates a connector, and starts nothing.
@@ -81,12 +83,18 @@ final class SessionConnector implements Watcher {
     }
 
     private void connect() {
-        timer = eventLoop.schedule(this::timedOut, config.connectionTimeout());
         try {
-            Connection made = new Connection(config, options.timeout(), this);
+            CuratorSettings chosen = new CuratorSettings(config);
+            settings = chosen;
+            StartDiagnosis probes = new StartDiagnosis(chosen, servers, eventLoop, this::fail);
+            diagnosis = probes;
+            timer = eventLoop.schedule(() -> fail(probes.timedOut()), chosen.connectionTimeout());
+            Connection made = new Connection(chosen, chosen.sessionTimeout(options), this);
             connection = made;
             made.start();
-            if (config.curator() == null) {
+            servers.follow(chosen);
+            probes.start();
+            if (chosen.hasDefaultFactory()) {
                 servers.unresolved().thenAccept(unknown -> eventLoop.post(() -> unresolved(unknown)));
             }
         } catch (RejectedExecutionException closed) {
@@ -122,7 +130,7 @@ final class SessionConnector implements Watcher {
         }
         if (opened != null) {
             opened.reconnected();
-        } else if (context == null) {
+        } else if (preparation == null) {
             prepare();
         } else {
             dispatcher.connected();
@@ -136,6 +144,9 @@ final class SessionConnector implements Watcher {
             opened.suspended();
         } else {
             dispatcher.disconnected();
+            if (preparation != null) {
+                preparation.disconnected();
+            }
         }
     }
 
@@ -150,21 +161,32 @@ final class SessionConnector implements Watcher {
 
     private void authFailed() {
         ZooKeeperSession opened = session;
-        if (opened != null) {
+        boolean continues = connection().zooKeeper().getState().isAlive();
+        if (continues && !(config.authentication() instanceof ZooKeeperOptions.Authentication.Sasl)) {
+            // The JAAS login failed, perhaps because its section is missing or wrong. ZooKeeper's client
+            // logs the reason and continues without SASL, as it does for Curator.
+            lacksLogin = true;
+        } else if (opened != null) {
             log.error("Session {} ends: ZooKeeper refuses its credentials", opened.id());
             opened.expired();
         } else {
-            fail(new AccessDeniedException("ZooKeeper refuses the credentials; check the authentication", null));
+            fail(new AccessDeniedException(
+                    continues
+                            ? LOGIN_FAILED
+                            : "ZooKeeper refuses the credentials; check the authentication, and the section"
+                                    + " Client of the JAAS configuration if there is one",
+                    null));
         }
     }
 
     private void prepare() {
+        CuratorSettings chosen = requireNonNull(settings);
         ZooKeeper zooKeeper = connection().zooKeeper();
         SessionId id = new SessionId(zooKeeper.getSessionId());
         eventLoop.rename("quorate-event-loop-" + id);
         Duration granted = Duration.ofMillis(zooKeeper.getSessionTimeout());
-        PathMapping paths = new PathMapping(config.namespace(), options.namespace());
-        List<ACL> acl = config.acl();
+        PathMapping paths = new PathMapping(chosen.namespace(), options.namespace());
+        AccessLists acl = chosen.accessLists();
         Layout layout = new Layout(paths.privateRoot(), acl);
         Requests requests = new Requests(zooKeeper, eventLoop, dispatcher, config.ticker(), this::expired);
         IncarnationStripes stripes = new IncarnationStripes(layout);
@@ -179,88 +201,38 @@ final class SessionConnector implements Watcher {
                 dispatcher,
                 requests,
                 new Renewal(
-                        layout, stripes, id.value(), acl, granted, config.ticker(), eventLoop, dispatcher, requests),
+                        layout,
+                        stripes,
+                        id.value(),
+                        acl.of(layout.slot(id.value(), 0)),
+                        granted,
+                        config.ticker(),
+                        eventLoop,
+                        dispatcher,
+                        requests),
                 new SlotPool(layout, id.value(), acl, dispatcher),
                 new Removals(eventLoop, dispatcher),
                 new OwnedPaths(dispatcher, requests, config.maxRequestBytes()),
                 stripes,
                 new ServerWatches(eventLoop, dispatcher, requests));
-        context = made;
+        String chroot = ServerAddresses.chroot(chosen.connectString());
+        Preparation setup =
+                new Preparation(made, config.deferSetup(), chroot, () -> open(made, granted), this::refused);
+        preparation = setup;
+        // The servers run. Slow writes are of use as long as they fit into the session timeout.
+        Duration limit = Collections.max(List.of(chosen.connectionTimeout(), granted));
+        stopTimer();
+        timer = eventLoop.schedule(() -> fail(setup.timedOut(limit)), limit);
         dispatcher.connected();
-        dispatcher.submit(new Preparation(made, granted));
+        dispatcher.submit(setup);
     }
 
-    /** Makes sure that slot 0 and the nodes of the adapter exist. */
-    private final class Preparation extends PendingOperation {
-
-        private final SessionContext made;
-        private final Duration granted;
-        private List<Op> missing = List.of();
-        private long sentAt;
-
-        Preparation(SessionContext made, Duration granted) {
-            this.made = made;
-            this.granted = granted;
-        }
-
-        @Override
-        void send() {
-            made.requests().multi(this, made.layout().read(), this::read);
-            sentAt = made.ticker().nanos();
-            Op slot = Op.create(made.layout().slot(made.id().value(), 0), NO_DATA, made.acl(), CreateMode.EPHEMERAL);
-            made.requests().multi(this, List.of(slot), this::slotCreated);
-        }
-
-        private void read(Code code, List<OpResult> results) {
-            if (results.isEmpty()) {
-                fail(Replies.failure(code, "opening a session"));
-                return;
-            }
-            missing = made.layout().missing(results);
-            int stripes = results.size() - IncarnationStripes.COUNT;
-            for (int i = 0; i < IncarnationStripes.COUNT; i++) {
-                if (results.get(stripes + i) instanceof OpResult.GetDataResult found) {
-                    made.stripes().stripeRead(i, found.getStat().getVersion());
-                }
-            }
-        }
-
-        private void slotCreated(Code code, List<OpResult> results) {
-            Code outcome = Replies.outcome(code, results);
-            if (outcome == Code.NONODE && config.deferSetup()) {
-                made.renewal().deferNodes();
-                made.renewal().proven(sentAt);
-                ready();
-            } else if (!missing.isEmpty()
-                    && (outcome == Code.OK || outcome == Code.NONODE || outcome == Code.NODEEXISTS)) {
-                made.requests().multi(this, missing, this::created);
-            } else if (outcome == Code.OK) {
-                made.renewal().proven(sentAt);
-                ready();
-            } else if (outcome == Code.NODEEXISTS) {
-                ready();
-            } else {
-                fail(Replies.failure(outcome, "opening a session"));
-            }
-        }
-
-        private void created(Code code, List<OpResult> results) {
-            Code outcome = Replies.outcome(code, results);
-            if (outcome == Code.OK || outcome == Code.NODEEXISTS || outcome == Code.NONODE) {
-                // Another session may have created some of them first, so read them again.
-                send();
-            } else {
-                fail(Replies.failure(outcome, "creating the nodes below /quorate"));
-            }
-        }
-
-        private void ready() {
-            dispatcher.done(this);
-            open(made, granted);
-        }
-
-        @Override
-        void end(QuorateException cause) {}
+    private void refused(QuorateException failure) {
+        boolean needsLogin = lacksLogin && failure instanceof AccessDeniedException;
+        fail(
+                needsLogin
+                        ? new AccessDeniedException(failure.getMessage() + ". Before that, " + LOGIN_FAILED, null)
+                        : failure);
     }
 
     private void open(SessionContext made, Duration granted) {
@@ -270,7 +242,7 @@ final class SessionConnector implements Watcher {
                 options.toBuilder().timeout(granted).build(),
                 capabilities,
                 connection(),
-                config.connectionTimeout(),
+                requireNonNull(settings).connectionTimeout(),
                 servers,
                 () -> whenOver.accept(this));
         session = opened;
@@ -282,7 +254,7 @@ final class SessionConnector implements Watcher {
 
     /** Fails if no server has an address. ZooKeeper's client would try one server after the other, for ever. */
     private void unresolved(List<HostAndPort> unknown) {
-        if (unknown.size() == config.servers().size()) {
+        if (unknown.containsAll(servers.addresses())) {
             fail(new BackendUnavailableException(
                     "the host names of all servers are unknown: " + unknown
                             + "; check their spelling and the name service",
@@ -290,13 +262,6 @@ final class SessionConnector implements Watcher {
         } else if (!unknown.isEmpty()) {
             log.warn("The host names of some ZooKeeper servers are unknown: {}; the others are used", unknown);
         }
-    }
-
-    private void timedOut() {
-        fail(new BackendUnavailableException(
-                "no session within " + BackendText.format(config.connectionTimeout()) + ": none of "
-                        + config.connectString() + " accepted one; check that the servers run and have a quorum",
-                null));
     }
 
     private void abandoned() {
@@ -327,6 +292,9 @@ final class SessionConnector implements Watcher {
     private void stopTimer() {
         if (timer != null) {
             timer.close();
+        }
+        if (diagnosis != null) {
+            diagnosis.stop();
         }
     }
 

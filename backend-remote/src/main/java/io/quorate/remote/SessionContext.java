@@ -4,15 +4,13 @@ import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.SessionEventLoop;
-import java.util.List;
-import org.apache.zookeeper.data.ACL;
 
 /** The parts of a session that its operations share. */
 record SessionContext(
         SessionId id,
         PathMapping paths,
         Layout layout,
-        List<ACL> acl,
+        AccessLists acl,
         int maxRequestBytes,
         Ticker ticker,
         SessionEventLoop eventLoop,

@@ -11,7 +11,6 @@ import java.util.Set;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
-import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,13 +32,13 @@ final class SlotPool {
 
     private final Layout layout;
     private final long session;
-    private final List<ACL> acl;
+    private final AccessLists acl;
     private final Dispatcher dispatcher;
     private final Deque<Slot> free = new ArrayDeque<>();
     private final Set<PendingOperation> waiting = new LinkedHashSet<>();
     private int made;
 
-    SlotPool(Layout layout, long session, List<ACL> acl, Dispatcher dispatcher) {
+    SlotPool(Layout layout, long session, AccessLists acl, Dispatcher dispatcher) {
         this.layout = layout;
         this.session = session;
         this.acl = acl;
@@ -67,7 +66,7 @@ final class SlotPool {
             return exists
                     ? List.of(Op.setData(path, data, version))
                     // The result of a creation within a transaction has no zxid, so a write follows.
-                    : List.of(Op.create(path, data, acl, CreateMode.EPHEMERAL), Op.setData(path, data, 0));
+                    : List.of(Op.create(path, data, acl.of(path), CreateMode.EPHEMERAL), Op.setData(path, data, 0));
         }
 
         /** Returns a check that succeeds only after the commit in flight has taken effect. */

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
  *
  * <p>ZooKeeper's client waits for two thirds of the session timeout, which is longer than a proof lasts. It does not
  * notice at all that a follower has lost its leader. But a reconnection takes time, so it would cost the leases if all
- * servers are merely slow. A late renewal therefore starts a race: a {@link Probe} writes through another server. Only
- * if that write is confirmed first does the session move.
+ * servers are merely slow. A late renewal therefore starts a race: a {@link WriteProbe} writes through another server.
+ * Only if that write is confirmed first does the session move.
  *
  * <p>Confined to the event loop.
  */

@@ -45,13 +45,26 @@ public final class ZooKeeperBackend implements Backend {
     private ZooKeeperBackend(ZooKeeperOptions config) {
         this.config = config;
         this.capabilities = new Capabilities(
-                config.maxValueBytes(), config.maxCommitSize(), config.minSessionTimeout(), config.maxSessionTimeout());
+                Math.min(config.maxValueBytes(), ClientProperties.readableValueBytes()),
+                config.maxCommitSize(),
+                config.minSessionTimeout(),
+                config.maxSessionTimeout());
         this.servers = new Servers(config);
     }
 
-    /** Creates a backend. It connects to the servers when the first session is opened. */
+    /**
+     * Creates a backend. It connects to the servers when the first session is opened.
+     *
+     * @throws IllegalArgumentException if the {@linkplain ZooKeeperOptions.Builder#curator Curator builder} has a
+     *     setting that the backend cannot honour
+     */
     public static ZooKeeperBackend create(ZooKeeperOptions config) {
-        return new ZooKeeperBackend(config);
+        ZooKeeperBackend backend = new ZooKeeperBackend(config);
+        if (config.curator() != null) {
+            // Reads the builder now, so that no client retries with a setting that is refused.
+            backend.servers.settings();
+        }
+        return backend;
     }
 
     /** Returns the configuration. */
@@ -85,12 +98,13 @@ public final class ZooKeeperBackend implements Backend {
         return capabilities;
     }
 
-    /** Returns the servers and the namespace. The servers and the chroot of a Curator builder take precedence. */
+    /** Returns the servers and the namespace. They follow those of a Curator builder, and its chroot. */
     @Override
     @ForAuthors
     public String address() {
-        return "zookeeper://" + ServerAddresses.canonical(Connection.connectString(config)) + "?namespace="
-                + config.namespace();
+        CuratorSettings settings = servers.settings();
+        return "zookeeper://" + ServerAddresses.canonical(settings.connectString()) + "?namespace="
+                + settings.namespace();
     }
 
     /**

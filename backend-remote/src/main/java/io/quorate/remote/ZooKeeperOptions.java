@@ -167,7 +167,7 @@ public final class ZooKeeperOptions {
     /** The identity of the client. */
     public sealed interface Authentication {
 
-        /** Anonymous, or identified by the connection itself, as with TLS client certificates. */
+        /** No login of its own. TLS client certificates, a JAAS section and a Curator builder may still log in. */
         record None() implements Authentication {}
 
         /**
@@ -233,7 +233,10 @@ public final class ZooKeeperOptions {
     /** The access rights of new nodes. */
     public sealed interface AccessControl {
 
-        /** All rights for the creator if the client authenticates itself, otherwise all rights for all clients. */
+        /**
+         * The lists of a Curator builder's {@code aclProvider}. Without one: all rights for the creator if the options
+         * have an {@link Authentication}, otherwise all rights for all clients.
+         */
         record Automatic() implements AccessControl {}
 
         /** All rights for all clients. */
@@ -262,10 +265,6 @@ public final class ZooKeeperOptions {
                 return BackendText.describe(this);
             }
         }
-    }
-
-    List<HostAndPort> servers() {
-        return servers;
     }
 
     /** Returns the access control list of new nodes. */
@@ -390,8 +389,8 @@ public final class ZooKeeperOptions {
 
         /**
          * Sets properties of ZooKeeper's client for this backend alone, such as TLS and SASL settings, named as in
-         * ZooKeeper's {@code ZKClientConfig}. Their values do not appear in logs or messages. A {@code jute.maxbuffer}
-         * below 320 MiB is ignored.
+         * ZooKeeper's {@code ZKClientConfig}. Their values do not appear in logs or messages. They take precedence over
+         * the system properties. The client always accepts replies of 320 MiB, and restores its watches.
          */
         public Builder clientProperties(Map<String, String> value) {
             this.clientProperties = value;
@@ -449,10 +448,11 @@ public final class ZooKeeperOptions {
         }
 
         /**
-         * Sets the source of the builder of each session's Curator client. Choose connection, ensemble, authentication
-         * and thread factory there. The adapter sets what it relies on afterwards: timeouts, retry policy, no read-only
-         * mode, no ensemble tracker. It takes further builders for the {@code ZKClientConfig} with which it asks for
-         * the status of the servers, and for the connect string in {@link ZooKeeperBackend#address()}.
+         * Sets the source of the builder of each session's Curator client. The backend also calls it when it is
+         * created, and never changes a builder. The builder's servers take precedence, and its namespace contains that
+         * of these options. Each session starts and closes its ensemble provider. Its {@code aclProvider} runs on the
+         * session's event loop and must not block. The guide to the backends lists the settings that are refused or
+         * have another meaning than in Curator.
          */
         public Builder curator(Supplier<CuratorFrameworkFactory.Builder> value) {
             this.curator = value;

@@ -11,6 +11,8 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "io.quorate.spi..",
             "io.quorate.remote..",
             "com.google.common..",
+            "javax.net.ssl",
+            "javax.security.auth.login",
             "org.apache.curator..",
             "org.apache.jute",
             "org.apache.zookeeper..",
@@ -23,6 +25,12 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     @Override
     protected Set<String> allowedPackages() {
         return ALLOWED_PACKAGES;
+    }
+
+    /** ZooKeeper's decoder takes its limit from a system property, whatever the client's configuration says. */
+    @Override
+    protected Set<String> propertyReaders() {
+        return Set.of("io.quorate.remote.ClientProperties");
     }
 
     @Override

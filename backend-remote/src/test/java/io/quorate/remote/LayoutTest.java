@@ -13,7 +13,7 @@ final class LayoutTest {
     /** A client that counted creations in another stripe would let the others accept a node that was created again. */
     @Test
     void keysHaveTheStripesOfTheFirstRelease() {
-        Layout layout = new Layout(new PathMapping(Key.of("/shop"), Key.ROOT).privateRoot(), List.of());
+        Layout layout = new Layout(new PathMapping(Key.of("/shop"), Key.ROOT).privateRoot(), path -> List.of());
 
         assertThat(Stream.of("/shop/config/prices", "/shop/atomic-longs/sold", "/shop/ids/orders")
                         .map(path -> layout.stripe(IncarnationStripes.stripeOf(path))))

@@ -33,7 +33,6 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreMutex;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.ExponentialBackoffRetry;
-import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -247,7 +246,7 @@ final class ServerFaultsTest {
                 .connectString(servers.connectString())
                 .sessionTimeoutMs(CURATOR_TIMEOUT_MILLIS)
                 .retryPolicy(new ExponentialBackoffRetry(1_000, 3))
-                .zookeeperFactory((all, timeout, watcher, readOnly) -> new ZooKeeper(all, timeout, watcher, config))
+                .zkClientConfig(config)
                 // It would replace the proxies with the servers' own addresses.
                 .ensembleTracker(false)
                 .build();

@@ -12,11 +12,15 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
 import io.quorate.support.Gate;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.utils.DefaultZookeeperFactory;
+import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,15 +46,22 @@ final class StalledServerTest {
     private final ZooKeeperOptions.Builder options =
             ZooKeeperOptions.builder(first.connectString() + "," + second.connectString());
 
+    private static final class OwnFactory extends DefaultZookeeperFactory {
+        @Override
+        public ZooKeeper newZooKeeper(
+                String servers, int timeout, Watcher watcher, boolean readOnly, ZKClientConfig config)
+                throws IOException {
+            return new ZooKeeper(servers, timeout, watcher, config);
+        }
+    }
+
     StalledServerTest() throws Exception {}
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void sessionLeavesASilentServerWhileItIsProven(boolean ownFactory) throws Exception {
         if (ownFactory) {
-            options.curator(() -> CuratorFrameworkFactory.builder()
-                    .zookeeperFactory(
-                            (servers, timeout, watcher, readOnly) -> new ZooKeeper(servers, timeout, watcher)));
+            options.curator(() -> CuratorFrameworkFactory.builder().zookeeperFactory(new OwnFactory()));
         }
         try (Backend backend = ZooKeeperBackend.create(options.build());
                 Session session = backend.open(

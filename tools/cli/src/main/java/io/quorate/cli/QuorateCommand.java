@@ -1,6 +1,5 @@
 package io.quorate.cli;
 
-import io.quorate.BackendUnavailableException;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
@@ -265,13 +264,6 @@ public final class QuorateCommand implements Runnable {
                     || cause instanceof UncheckedIOException;
             failed.getErr()
                     .println("quorate: " + Output.escaped(String.valueOf(isExpected ? cause.getMessage() : cause)));
-            if (cause instanceof BackendUnavailableException
-                    && command.secured.usedTls()
-                    && String.valueOf(cause.getMessage()).contains("no session within")) {
-                failed.getErr()
-                        .println("quorate: a failed TLS handshake looks the same; check that each side trusts the"
-                                + " other's certificate, and that the host in the URI is in the server's one");
-            }
             return FAILED;
         });
         return line;

@@ -42,11 +42,6 @@ final class SecuredBackends implements AutoCloseable {
                 + " passwordFile, sslmode, sslrootcert, sslcert and sslkey");
     }
 
-    /** Returns whether one of the backends was created with TLS. */
-    boolean usedTls() {
-        return !tlsSettings.isEmpty();
-    }
-
     @Override
     public void close() {
         backends.forEach(Backend::close);

@@ -118,8 +118,8 @@ final class CredentialsTest {
                 "QUORATE_CLI_TLS_CA", ec.resolve("ca.crt").toString());
         runWith(files, 0, uri, "tree", "--allow-empty-namespace");
 
-        String impatient = uri + "?connectionTimeout=1s";
-        assertThat(runWith(files, FAILED, impatient, "who", "--tls-ca", rsa.resolve("ca.crt")))
+        String impatient = uri + "?connectionTimeout=3s";
+        assertThat(runWith(files, FAILED, uri, "who", "--tls-ca", rsa.resolve("ca.crt")))
                 .contains("handshake");
         assertThat(runWith(files, FAILED, impatient.replace("127.0.0.1", "localhost"), "who"))
                 .contains("handshake");

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
  * A short session that finds out whether a quorum confirms writes. It changes nothing. Unlike a four-letter word, it
  * needs no permission beyond those of a client, and it fails on a follower without a leader.
  */
-final class Probe implements Runnable, Subscription {
+final class WriteProbe implements Runnable, Subscription {
 
-    private static final Logger log = BackendText.logger(Probe.class);
+    private static final Logger log = BackendText.logger(WriteProbe.class);
 
     /** Creates the handle of a probe. */
     interface Handles {
@@ -30,7 +30,7 @@ final class Probe implements Runnable, Subscription {
     private final Runnable whenConfirmed;
     private final BlockingQueue<KeeperState> states = new LinkedBlockingQueue<>();
 
-    Probe(Handles handles, Runnable whenConfirmed) {
+    WriteProbe(Handles handles, Runnable whenConfirmed) {
         this.handles = handles;
         this.whenConfirmed = whenConfirmed;
     }

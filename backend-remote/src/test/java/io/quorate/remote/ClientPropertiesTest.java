@@ -1,0 +1,157 @@
+package io.quorate.remote;
+
+import static io.quorate.remote.ZooKeeperSessionTest.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.AccessDeniedException;
+import io.quorate.Key;
+import io.quorate.Quorate;
+import io.quorate.remote.testing.ZooKeeperServers;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionOptions;
+import io.quorate.support.Gate;
+import java.lang.reflect.Field;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
+import javax.security.auth.login.Configuration;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.ClientX509Util;
+import org.apache.zookeeper.server.auth.DigestLoginModule;
+import org.apache.zookeeper.server.auth.ProviderRegistry;
+import org.apache.zookeeper.server.auth.SASLAuthenticationProvider;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The system properties of ZooKeeper's client and the JAAS configuration count as they do for Curator. */
+@Gate
+@Isolated
+@Timeout(60)
+final class ClientPropertiesTest {
+
+    /** The properties whose value the backend may replace. The guide lists them. */
+    static final Set<String> DIFFERENT = Set.of("jute.maxbuffer", "zookeeper.disableAutoWatchReset");
+
+    private static final ZooKeeperOptions OPTIONS =
+            ZooKeeperOptions.builder("unused").build();
+
+    private final Properties before = (Properties) System.getProperties().clone();
+
+    @AfterEach
+    void restore() {
+        System.setProperties(before);
+        Configuration.setConfiguration(null);
+    }
+
+    @Test
+    void eachPropertyReachesTheClient() throws Exception {
+        Set<String> keys = new HashSet<>();
+        for (Field field : ZKClientConfig.class.getFields()) {
+            if (field.get(null) instanceof String key && !field.getName().endsWith("_DEFAULT")) {
+                keys.add(key);
+            }
+        }
+        try (ClientX509Util tls = new ClientX509Util()) {
+            keys.add(tls.getSslTruststoreLocationProperty());
+        }
+        keys.forEach(key -> System.setProperty(key, "4711"));
+        ZKClientConfig plain = new ZKClientConfig();
+        ZKClientConfig ours = Connection.clientConfig(new CuratorSettings(OPTIONS));
+
+        assertThat(keys)
+                .hasSizeGreaterThan(10)
+                .filteredOn(key -> !plain.getProperty(key, "").equals(ours.getProperty(key, "")))
+                .containsExactlyInAnyOrderElementsOf(DIFFERENT);
+    }
+
+    @Test
+    void bufferLimitRaisesRepliesAndLowersValues() {
+        System.setProperty("jute.maxbuffer", "0x20000000");
+        assertThat(Connection.clientConfig(new CuratorSettings(OPTIONS)).getInt("jute.maxbuffer", 0))
+                .isEqualTo(0x20000000);
+
+        System.setProperty("jute.maxbuffer", "300000");
+        try (ZooKeeperBackend backend = ZooKeeperBackend.create(OPTIONS)) {
+            assertThat(backend.capabilities().maxValueBytes()).isEqualTo(300_000);
+        }
+    }
+
+    @Test
+    void configurationOfTheBuilderStaysUnchanged() {
+        ZKClientConfig shared = new ZKClientConfig();
+        Connection.clientConfig(new CuratorSettings(OPTIONS.toBuilder()
+                .curator(() -> CuratorFrameworkFactory.builder().zkClientConfig(shared))
+                .build()));
+
+        assertThat(shared.getProperty("jute.maxbuffer")).isNull();
+    }
+
+    @Test
+    void uriLogsInWithTheClientSection() throws Exception {
+        System.setProperty("zookeeper.fips-mode", "false");
+        System.setProperty("zookeeper.authProvider.sasl", SASLAuthenticationProvider.class.getName());
+        ProviderRegistry.addOrUpdateProvider("zookeeper.authProvider.sasl");
+        jaas("secret");
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone();
+                CuratorFramework curator =
+                        CuratorFrameworkFactory.newClient(servers.connectString(), new RetryOneTime(1))) {
+            curator.start();
+            curator.create().withACL(ZooDefs.Ids.CREATOR_ALL_ACL).forPath("/shop");
+            String uri = "zookeeper://" + servers.connectString() + "/shop";
+
+            try (Quorate quorate = Quorate.open(uri)) {
+                quorate.lock("one").acquire().close();
+            }
+            jaas("wrong");
+            assertThatThrownBy(() -> Quorate.open(uri))
+                    .isInstanceOf(AccessDeniedException.class)
+                    .hasMessageContaining("JAAS");
+            System.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, "Missing");
+            assertThatThrownBy(() -> Quorate.open(uri + "/new")).hasMessageContainingAll("NOAUTH", "SASL login failed");
+        }
+    }
+
+    /** ZooKeeper's client reports a failed login at each connection, and continues without it. */
+    @Test
+    void missingSectionDoesNotEndASession() throws Exception {
+        System.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, "Missing");
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone();
+                ZooKeeperBackend backend = ZooKeeperBackend.create(
+                        ZooKeeperOptions.builder(servers.connectString()).build())) {
+            Session session = await(backend.open(SessionOptions.builder("x").build()));
+            servers.restart();
+
+            assertThat(await(session.get(Key.of("nothing"), Read.LATEST))).isEmpty();
+        }
+    }
+
+    private static void jaas(String password) {
+        Map<String, Map<String, String>> sections = Map.of(
+                "Server", Map.of("user_shop", "secret"), "Client", Map.of("username", "shop", "password", password));
+        Configuration.setConfiguration(new Configuration() {
+            @Override
+            public AppConfigurationEntry @Nullable [] getAppConfigurationEntry(String name) {
+                return sections.containsKey(name)
+                        ? new AppConfigurationEntry[] {
+                            new AppConfigurationEntry(
+                                    DigestLoginModule.class.getName(),
+                                    LoginModuleControlFlag.REQUIRED,
+                                    sections.get(name))
+                        }
+                        : null;
+            }
+        });
+    }
+}
