@@ -139,7 +139,7 @@ interface UnknownOutcomeContract extends ContractWorld {
         fixture().loseNextReply(session);
         CompletableFuture<CommitResult> update = session.commit(updating(A, "two"));
         eventually(() -> view.shows(A, "two"), "the update takes effect");
-        long happened = view.revision();
+        long happened = existing(other, A).modRevision();
         long overwritten = update(other, A, "three").revision();
         try {
             assertThat(await(update).revision()).isEqualTo(happened);

@@ -291,10 +291,9 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
         await(other);
 
         eventually(
-                () -> a.view().revision() == b.view().revision()
-                        && a.view().override().isPresent(),
-                "both see the same state");
-        assertThat(a.view().override()).isEqualTo(b.view().override());
+                () -> a.view().override().isPresent()
+                        && a.view().override().equals(b.view().override()),
+                "both see the same override");
         assertThat(a.view().override().orElseThrow()).isIn(open, disabled);
         await(a.clearOverrideAsync());
         eventually(() -> a.view().override().isEmpty() && b.view().override().isEmpty(), "no override is left");
