@@ -42,7 +42,7 @@ final class Connection {
     Connection(CuratorSettings settings, Duration sessionTimeout, Watcher watcher) {
         CuratorFrameworkFactory.Builder builder = settings.given();
         ZKClientConfig client = clientConfig(settings);
-        handle = new PinnedHandle(builder.getZookeeperFactory(), watcher);
+        handle = new PinnedHandle(builder.getZookeeperFactory(), watcher, client);
         CuratorFrameworkFactory.Builder own = settings.newBuilder();
         logins = own.getAuthInfos();
         curator = own.sessionTimeoutMs(millis(sessionTimeout))
@@ -54,7 +54,6 @@ final class Connection {
                 .defaultData(new byte[0])
                 .threadFactory(recording(builder.getThreadFactory()))
                 .zookeeperFactory(handle)
-                .zkClientConfig(client)
                 .build();
     }
 
@@ -109,7 +108,7 @@ final class Connection {
     private void close() {
         curator.close();
         for (Thread thread : threads) {
-            Uninterruptibles.joinUninterruptibly(thread, Duration.ofSeconds(1));
+            Uninterruptibles.joinUninterruptibly(thread, 1, TimeUnit.SECONDS);
         }
     }
 

@@ -30,30 +30,21 @@ final class PinnedHandle implements ZookeeperFactory {
 
     private final ZookeeperFactory delegate;
     private final Watcher watcher;
+    private final ZKClientConfig clientConfig;
     private volatile @Nullable ZooKeeper zooKeeper;
     private volatile String servers = "";
 
     /** Null if the user's factory has created the handle. */
     private volatile @Nullable ServerRotation rotation;
 
-    PinnedHandle(ZookeeperFactory delegate, Watcher watcher) {
+    PinnedHandle(ZookeeperFactory delegate, Watcher watcher, ZKClientConfig clientConfig) {
         this.delegate = delegate;
         this.watcher = watcher;
+        this.clientConfig = clientConfig;
     }
 
     @Override
     public ZooKeeper newZooKeeper(String connectString, int sessionTimeout, Watcher curator, boolean canBeReadOnly)
-            throws Exception {
-        return pin(delegate.newZooKeeper(connectString, sessionTimeout, observed(curator), false));
-    }
-
-    @Override
-    public ZooKeeper newZooKeeper(
-            String connectString,
-            int sessionTimeout,
-            Watcher curator,
-            boolean canBeReadOnly,
-            ZKClientConfig clientConfig)
             throws Exception {
         servers = connectString;
         if (delegate.getClass() != DefaultZookeeperFactory.class) {
@@ -62,6 +53,17 @@ final class PinnedHandle implements ZookeeperFactory {
         ServerRotation own = new ServerRotation(connectString, sessionTimeout);
         rotation = own;
         return pin(new ZooKeeper(connectString, sessionTimeout, observed(curator), false, own, clientConfig));
+    }
+
+    @Override
+    public ZooKeeper newZooKeeper(
+            String connectString,
+            int sessionTimeout,
+            Watcher curator,
+            boolean canBeReadOnly,
+            @Nullable ZKClientConfig ofBuilder)
+            throws Exception {
+        return newZooKeeper(connectString, sessionTimeout, curator, canBeReadOnly);
     }
 
     private Watcher observed(Watcher curator) {

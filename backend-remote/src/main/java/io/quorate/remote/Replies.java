@@ -4,22 +4,29 @@ import io.quorate.AccessDeniedException;
 import io.quorate.BackendUnavailableException;
 import io.quorate.QuorateException;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.OpResult;
-import org.jspecify.annotations.Nullable;
 
 /** Interprets ZooKeeper's results and error codes. */
 final class Replies {
+
+    /** {@link Code#get} returns null for an unknown number in some versions, and throws in others. */
+    private static final Map<Integer, Code> CODES =
+            Stream.of(Code.values()).collect(Collectors.toUnmodifiableMap(Code::intValue, code -> code));
 
     private Replies() {}
 
     /** Returns the code of one result. */
     static Code code(OpResult result) {
-        if (!(result instanceof OpResult.ErrorResult error)) {
-            return Code.OK;
-        }
-        @Nullable Code code = Code.get(error.getErr());
-        return code == null ? Code.SYSTEMERROR : code;
+        return result instanceof OpResult.ErrorResult error ? code(error.getErr()) : Code.OK;
+    }
+
+    /** Returns the code with a number, or {@link Code#SYSTEMERROR} if the server is newer and the client lacks it. */
+    static Code code(int number) {
+        return CODES.getOrDefault(number, Code.SYSTEMERROR);
     }
 
     static boolean isNoNode(OpResult result) {

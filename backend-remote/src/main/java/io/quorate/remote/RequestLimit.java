@@ -4,7 +4,6 @@ import com.google.common.io.ByteStreams;
 import com.google.common.io.CountingOutputStream;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.BackendText;
-import io.quorate.spi.kit.SessionEventLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -47,7 +46,7 @@ final class RequestLimit {
     private static final int PROBE_OVERHEAD = PROBE_PATH.length() + 3 * Integer.BYTES;
 
     private final ZooKeeper zooKeeper;
-    private final SessionEventLoop eventLoop;
+    private final Callbacks callbacks;
     private final Ticker ticker;
 
     /** The size under test; 0 if there is none. */
@@ -58,9 +57,9 @@ final class RequestLimit {
     private int refused = Integer.MAX_VALUE;
     private long refusedAt;
 
-    RequestLimit(ZooKeeper zooKeeper, SessionEventLoop eventLoop, Ticker ticker) {
+    RequestLimit(ZooKeeper zooKeeper, Callbacks callbacks, Ticker ticker) {
         this.zooKeeper = zooKeeper;
-        this.eventLoop = eventLoop;
+        this.callbacks = callbacks;
         this.ticker = ticker;
     }
 
@@ -139,8 +138,7 @@ final class RequestLimit {
                 PROBE_PATH,
                 new byte[bytes - PROBE_OVERHEAD],
                 IncarnationStripes.NO_VERSION,
-                (rc, path, context, stat) ->
-                        eventLoop.post(() -> answered.accept(rc != Code.CONNECTIONLOSS.intValue())),
+                callbacks.reply(reply -> answered.accept(reply.code() != Code.CONNECTIONLOSS)),
                 null);
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.remote;
 
 import io.quorate.TooLargeException;
+import io.quorate.remote.Callbacks.Reply;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.SessionEventLoop;
 import java.time.Duration;
@@ -40,6 +41,7 @@ final class Requests {
 
     private final ZooKeeper zooKeeper;
     private final SessionEventLoop eventLoop;
+    private final Callbacks callbacks;
     private final Dispatcher dispatcher;
     private final RequestLimit limit;
     private final Runnable whenExpired;
@@ -53,12 +55,14 @@ final class Requests {
     Requests(
             ZooKeeper zooKeeper,
             SessionEventLoop eventLoop,
+            Callbacks callbacks,
             Dispatcher dispatcher,
             Ticker ticker,
             Runnable whenExpired) {
-        this.limit = new RequestLimit(zooKeeper, eventLoop, ticker);
+        this.limit = new RequestLimit(zooKeeper, callbacks, ticker);
         this.zooKeeper = zooKeeper;
         this.eventLoop = eventLoop;
+        this.callbacks = callbacks;
         this.dispatcher = dispatcher;
         this.whenExpired = whenExpired;
     }
@@ -81,29 +85,22 @@ final class Requests {
             refuseInOrder(op, admission, code -> reply.accept(code, List.of()));
             return;
         }
-        zooKeeper.multi(
-                ops,
-                (rc, path, context, results) -> {
-                    if (rc == Code.CONNECTIONLOSS.intValue()) {
-                        eventLoop.post(() -> limit.lost(bytes));
-                    }
-                    deliver(op, epoch, rc, code -> {
-                        boolean perOperation = results != null && !results.isEmpty();
-                        reply.accept(perOperation ? Code.OK : code, perOperation ? results : List.of());
-                    });
-                },
-                null);
+        Consumer<Reply> handler = answer -> {
+            if (answer.code() == Code.CONNECTIONLOSS) {
+                limit.lost(bytes);
+            }
+            List<OpResult> results = answer.results();
+            deliver(op, epoch, answer.code(), code -> reply.accept(results.isEmpty() ? code : Code.OK, results));
+        };
+        zooKeeper.multi(ops, callbacks.reply(handler), null);
     }
 
     /** Sends a small read in the place of a request, so that its refusal arrives in the order of the replies. */
     private void refuseInOrder(PendingOperation op, Code refusal, Consumer<Code> reply) {
         long epoch = dispatcher.epoch();
-        zooKeeper.exists(
-                "/",
-                false,
-                (rc, path, context, stat) ->
-                        deliver(op, epoch, rc == Code.CONNECTIONLOSS.intValue() ? rc : refusal.intValue(), reply),
-                null);
+        Consumer<Reply> handler =
+                answer -> deliver(op, epoch, answer.code() == Code.CONNECTIONLOSS ? answer.code() : refusal, reply);
+        zooKeeper.exists("/", false, callbacks.reply(handler), null);
     }
 
     /** Returns the error for a transaction that was refused with {@link RequestLimit#TOO_LARGE}. */
@@ -118,11 +115,7 @@ final class Requests {
 
     /** Lists the paths of the session's ephemeral nodes; none unless the code is {@link Code#OK}. */
     void ephemerals(PendingOperation op, BiConsumer<Code, List<String>> reply) {
-        long epoch = dispatcher.epoch();
-        zooKeeper.getEphemerals(
-                (rc, context, paths) ->
-                        deliver(op, epoch, rc, code -> reply.accept(code, paths == null ? List.of() : paths)),
-                null);
+        zooKeeper.getEphemerals(callback(op, answer -> reply.accept(answer.code(), answer.paths())), null);
     }
 
     /**
@@ -131,45 +124,25 @@ final class Requests {
      * @param reply receives the state of the node; it is void unless the code is {@link Code#OK}
      */
     void setData(PendingOperation op, String path, byte[] data, BiConsumer<Code, Stat> reply) {
-        long epoch = dispatcher.epoch();
-        zooKeeper.setData(
-                path,
-                data,
-                -1,
-                (rc, ignored, context, stat) ->
-                        deliver(op, epoch, rc, code -> reply.accept(code, stat == null ? new Stat() : stat)),
-                null);
+        zooKeeper.setData(path, data, -1, callback(op, answer -> reply.accept(answer.code(), answer.stat())), null);
     }
 
     /** Reads a node and, if it exists, leaves a watch for its next event. */
     void watchedData(PendingOperation op, String path, Watcher watcher, DataReply reply) {
-        long epoch = dispatcher.epoch();
         zooKeeper.getData(
-                path,
-                watcher,
-                (rc, ignored, context, data, stat) ->
-                        deliver(op, epoch, rc, code -> reply.on(code, data, stat == null ? new Stat() : stat)),
-                null);
+                path, watcher, callback(op, answer -> reply.on(answer.code(), answer.data(), answer.stat())), null);
     }
 
     void delete(PendingOperation op, String path, Consumer<Code> reply) {
-        long epoch = dispatcher.epoch();
-        zooKeeper.delete(path, -1, (rc, ignored, context) -> deliver(op, epoch, rc, reply), null);
+        zooKeeper.delete(path, -1, callback(op, answer -> reply.accept(answer.code())), null);
     }
 
     void accessList(PendingOperation op, String path, BiConsumer<Code, List<ACL>> reply) {
-        long epoch = dispatcher.epoch();
-        zooKeeper.getACL(
-                path,
-                new Stat(),
-                (rc, ignored, context, acl, stat) ->
-                        deliver(op, epoch, rc, code -> reply.accept(code, acl == null ? List.of() : acl)),
-                null);
+        zooKeeper.getACL(path, new Stat(), callback(op, answer -> reply.accept(answer.code(), answer.acl())), null);
     }
 
     void setAccessList(PendingOperation op, String path, List<ACL> acl, Consumer<Code> reply) {
-        long epoch = dispatcher.epoch();
-        zooKeeper.setACL(path, acl, -1, (rc, ignored, context, stat) -> deliver(op, epoch, rc, reply), null);
+        zooKeeper.setACL(path, acl, -1, callback(op, answer -> reply.accept(answer.code())), null);
     }
 
     /**
@@ -179,8 +152,7 @@ final class Requests {
      *     watch
      */
     void addWatch(String path, Watcher watcher, AddWatchMode mode, Consumer<Code> reply) {
-        long epoch = dispatcher.epoch();
-        zooKeeper.addWatch(path, watcher, mode, (rc, ignored, context) -> deliver(epoch, rc, reply), null);
+        zooKeeper.addWatch(path, watcher, mode, callback(reply), null);
     }
 
     /**
@@ -189,19 +161,26 @@ final class Requests {
      * @param reply also receives {@link Code#THROTTLEDOP}
      */
     void removeWatches(String path, Consumer<Code> reply) {
-        long epoch = dispatcher.epoch();
-        zooKeeper.removeAllWatches(
-                path, Watcher.WatcherType.Any, false, (rc, ignored, context) -> deliver(epoch, rc, reply), null);
+        zooKeeper.removeAllWatches(path, Watcher.WatcherType.Any, false, callback(reply), null);
     }
 
     /** Makes the server catch up with its leader before it serves the next read. */
     void sync(PendingOperation op, String path) {
-        long epoch = dispatcher.epoch();
-        zooKeeper.sync(path, (rc, ignored, context) -> deliver(op, epoch, rc, code -> {}), null);
+        zooKeeper.sync(path, callback(op, answer -> {}), null);
     }
 
-    private void deliver(PendingOperation op, long epoch, int rc, Consumer<Code> reply) {
-        deliver(epoch, rc, code -> {
+    private Reply callback(PendingOperation op, Consumer<Reply> handler) {
+        long epoch = dispatcher.epoch();
+        return callbacks.reply(answer -> deliver(op, epoch, answer.code(), code -> handler.accept(answer)));
+    }
+
+    private Reply callback(Consumer<Code> handler) {
+        long epoch = dispatcher.epoch();
+        return callbacks.reply(answer -> deliver(epoch, answer.code(), handler));
+    }
+
+    private void deliver(PendingOperation op, long epoch, Code received, Consumer<Code> reply) {
+        deliver(epoch, received, code -> {
             boolean isVoid = op.done || (op.startsOver() && op.resendEpoch == epoch);
             if (isVoid) {
                 return;
@@ -214,21 +193,17 @@ final class Requests {
         });
     }
 
-    private void deliver(long epoch, int rc, Consumer<Code> reply) {
-        eventLoop.post(() -> {
-            if (dispatcher.epoch() != epoch) {
-                return;
-            }
-            replies++;
-            @Nullable Code known = Code.get(rc);
-            Code code = known == null ? Code.SYSTEMERROR : known;
-            switch (code) {
-                // The event of the disconnection follows. The operation is sent again after the reconnection.
-                case CONNECTIONLOSS, SESSIONMOVED -> {}
-                case SESSIONEXPIRED -> whenExpired.run();
-                default -> reply.accept(code);
-            }
-        });
+    private void deliver(long epoch, Code code, Consumer<Code> reply) {
+        if (dispatcher.epoch() != epoch) {
+            return;
+        }
+        replies++;
+        switch (code) {
+            // The event of the disconnection follows. The operation is sent again after the reconnection.
+            case CONNECTIONLOSS, SESSIONMOVED -> {}
+            case SESSIONEXPIRED -> whenExpired.run();
+            default -> reply.accept(code);
+        }
     }
 
     /**

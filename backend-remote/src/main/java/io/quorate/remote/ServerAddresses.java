@@ -43,9 +43,7 @@ final class ServerAddresses {
             throw new IllegalArgumentException(
                     "the connect string must not contain a chroot; use the namespace instead: " + connectString);
         }
-        List<HostAndPort> servers = Splitter.on(',')
-                .trimResults()
-                .splitToStream(connectString)
+        List<HostAndPort> servers = Splitter.on(',').trimResults().splitToList(connectString).stream()
                 .map(ServerAddresses::server)
                 .toList();
         List<HostAndPort> withPorts = servers.stream()
@@ -71,7 +69,8 @@ final class ServerAddresses {
         return Splitter.on(',')
                 .trimResults()
                 .omitEmptyStrings()
-                .splitToStream(connectString.substring(0, chroot).toLowerCase(Locale.ROOT))
+                .splitToList(connectString.substring(0, chroot).toLowerCase(Locale.ROOT))
+                .stream()
                 .map(server -> server.matches(".*:[0-9]+") ? server : server + ":" + DEFAULT_PORT)
                 .distinct()
                 .sorted()

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import org.apache.zookeeper.client.FourLetterWordMain;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.X509Exception.SSLContextException;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +35,7 @@ record ServerStatus(Member member, OptionalLong zxid, String answer) {
     /** Asks one server and waits for the answer. */
     static ServerStatus ask(HostAndPort server, ZKClientConfig client, Duration timeout) {
         try {
-            String answer = FourLetterWordMain.send4LetterWord(
-                    server.getHost(), server.getPort(), "srvr", client, (int) timeout.toMillis());
-            return parse(server.toString(), answer);
+            return parse(server.toString(), FourLetterWord.send(server, "srvr", client, timeout));
         } catch (IOException | SSLContextException e) {
             log.debug("{} does not answer", server, e);
             return unreachable(server);

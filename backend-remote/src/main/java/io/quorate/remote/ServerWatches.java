@@ -27,9 +27,9 @@ import org.slf4j.Logger;
  * names one watcher leaves it on the server.
  *
  * <p>Events go to the targets at the node and above it. A reply about a node waits while one of its targets has
- * undelivered changes. Confined to the event loop, except for {@link #process}.
+ * undelivered changes. Confined to the event loop.
  */
-final class ServerWatches implements Watcher {
+final class ServerWatches {
 
     private static final Logger log = BackendText.logger(ServerWatches.class);
 
@@ -47,7 +47,7 @@ final class ServerWatches implements Watcher {
          *
          * @param exists whether the node exists after the change
          * @param path the node
-         * @param zxid the revision of the change, not positive if the server does not report it
+         * @param zxid the revision of the change, not positive if the server or the client does not report it
          */
         void onEvent(boolean exists, String path, long zxid);
 
@@ -105,6 +105,7 @@ final class ServerWatches implements Watcher {
     }
 
     private final SessionEventLoop eventLoop;
+    private final Watcher watcher;
     private final Dispatcher dispatcher;
     private final Requests requests;
     private final Map<String, Node> nodes = new HashMap<>();
@@ -117,23 +118,27 @@ final class ServerWatches implements Watcher {
     /** The targets whose batches no reply may overtake, whichever node it is about. */
     private final Set<Target> preceding = new LinkedHashSet<>();
 
-    ServerWatches(SessionEventLoop eventLoop, Dispatcher dispatcher, Requests requests) {
+    ServerWatches(SessionEventLoop eventLoop, Callbacks callbacks, Dispatcher dispatcher, Requests requests) {
         this.eventLoop = eventLoop;
+        this.watcher = callbacks.watcher(this::process);
         this.dispatcher = dispatcher;
         this.requests = requests;
     }
 
-    /** Receives an event from ZooKeeper's client. */
-    @Override
-    public void process(WatchedEvent event) {
+    /** Returns the watcher for all watches of the session. */
+    Watcher watcher() {
+        return watcher;
+    }
+
+    private void process(WatchedEvent event) {
         String path = event.getPath();
         if (path == null) {
             return;
         }
-        long zxid = event.getZxid();
+        long zxid = Libraries.zxid(event);
         switch (event.getType()) {
-            case NodeCreated, NodeDataChanged -> eventLoop.post(() -> route(true, path, zxid));
-            case NodeDeleted -> eventLoop.post(() -> route(false, path, zxid));
+            case NodeCreated, NodeDataChanged -> route(true, path, zxid);
+            case NodeDeleted -> route(false, path, zxid);
             default -> log.trace("Ignored: {}", event);
         }
     }
@@ -173,7 +178,7 @@ final class ServerWatches implements Watcher {
         if (epoch.equals(node.setEpochs.put(mode, epoch))) {
             return;
         }
-        requests.addWatch(target.path(), this, mode, code -> {
+        requests.addWatch(target.path(), watcher, mode, code -> {
             if (code != Code.OK) {
                 refused(node, mode, code);
             }

@@ -1,7 +1,9 @@
 package io.quorate.remote;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 
+import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
 import com.google.common.net.HostAndPort;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -17,7 +19,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.curator.utils.ThreadUtils;
 import org.apache.zookeeper.client.ZKClientConfig;
@@ -31,7 +32,9 @@ final class Servers implements AutoCloseable {
 
     private static final int THREADS = 8;
 
+    /** Has the type of Guava, which in version 20 is no subtype of that of the JDK. */
     private volatile Supplier<CuratorSettings> settings;
+
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS,
             THREADS,
@@ -47,7 +50,7 @@ final class Servers implements AutoCloseable {
 
     /** Returns the settings of the latest session, or those of a new builder if there was no session. */
     CuratorSettings settings() {
-        return settings.get();
+        return requireNonNull(settings.get());
     }
 
     /** Follows the servers of a new session, whose ensemble provider has started. */
@@ -100,7 +103,7 @@ final class Servers implements AutoCloseable {
 
     private static void awaitBriefly(CompletableFuture<?> answers) {
         try {
-            Uninterruptibles.getUninterruptibly(answers, STRAGGLER_TIMEOUT);
+            Uninterruptibles.getUninterruptibly(answers, STRAGGLER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             // The caller inspects each answer.
         }

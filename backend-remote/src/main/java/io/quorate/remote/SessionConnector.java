@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.apache.zookeeper.WatchedEvent;
-import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.Watcher.Event;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
  *
  * <p>Opening has two steps, each with its own timeout and error: the connection, and the {@link Preparation}.
  */
-final class SessionConnector implements Watcher {
+final class SessionConnector {
 
     private static final Logger log = BackendText.logger(SessionConnector.class);
 
@@ -45,6 +45,7 @@ final class SessionConnector implements Watcher {
     private final Servers servers;
     private final Consumer<SessionConnector> whenOver;
     private final SessionEventLoop eventLoop;
+    private final Callbacks callbacks;
     private final Dispatcher dispatcher = new Dispatcher();
     private final OperationFuture<Session> result;
     private @Nullable Connection connection;
@@ -73,7 +74,8 @@ final class SessionConnector implements Watcher {
         this.options = options;
         this.servers = servers;
         this.whenOver = whenOver;
-        this.eventLoop = new SessionEventLoop(config.ticker());
+        this.eventLoop = new SessionEventLoop(config.ticker(), this::broken);
+        this.callbacks = new Callbacks(eventLoop, this::broken);
         this.result = new OperationFuture<>(eventLoop, this::abandoned);
     }
 
@@ -89,7 +91,7 @@ final class SessionConnector implements Watcher {
             StartDiagnosis probes = new StartDiagnosis(chosen, servers, eventLoop, this::fail);
             diagnosis = probes;
             timer = eventLoop.schedule(() -> fail(probes.timedOut()), chosen.connectionTimeout());
-            Connection made = new Connection(chosen, chosen.sessionTimeout(options), this);
+            Connection made = new Connection(chosen, chosen.sessionTimeout(options), callbacks.watcher(this::process));
             connection = made;
             made.start();
             servers.follow(chosen);
@@ -105,11 +107,10 @@ final class SessionConnector implements Watcher {
         }
     }
 
-    /** Receives the changes of the connection on ZooKeeper's event thread. */
-    @Override
-    public void process(WatchedEvent event) {
+    /** Receives the changes of the connection. */
+    private void process(WatchedEvent event) {
         if (event.getType() == Event.EventType.None) {
-            eventLoop.post(() -> changed(event.getState()));
+            changed(event.getState());
         }
     }
 
@@ -179,6 +180,17 @@ final class SessionConnector implements Watcher {
         }
     }
 
+    /** Ends the session after a failure in a callback or a task, because it has missed a reply or an event. */
+    private void broken(Throwable cause) {
+        ZooKeeperSession opened = session;
+        if (opened != null) {
+            opened.expired();
+            log.error("Session {} ends: it could not handle a reply or an event", opened.id(), cause);
+        } else {
+            fail(new BackendUnavailableException("the ZooKeeper client failed: " + cause, cause));
+        }
+    }
+
     private void prepare() {
         CuratorSettings chosen = requireNonNull(settings);
         ZooKeeper zooKeeper = connection().zooKeeper();
@@ -188,7 +200,7 @@ final class SessionConnector implements Watcher {
         PathMapping paths = new PathMapping(chosen.namespace(), options.namespace());
         AccessLists acl = chosen.accessLists();
         Layout layout = new Layout(paths.privateRoot(), acl);
-        Requests requests = new Requests(zooKeeper, eventLoop, dispatcher, config.ticker(), this::expired);
+        Requests requests = new Requests(zooKeeper, eventLoop, callbacks, dispatcher, config.ticker(), this::expired);
         IncarnationStripes stripes = new IncarnationStripes(layout);
         SessionContext made = new SessionContext(
                 id,
@@ -214,7 +226,7 @@ final class SessionConnector implements Watcher {
                 new Removals(eventLoop, dispatcher),
                 new OwnedPaths(dispatcher, requests, config.maxRequestBytes()),
                 stripes,
-                new ServerWatches(eventLoop, dispatcher, requests));
+                new ServerWatches(eventLoop, callbacks, dispatcher, requests));
         String chroot = ServerAddresses.chroot(chosen.connectString());
         Preparation setup =
                 new Preparation(made, config.deferSetup(), chroot, () -> open(made, granted), this::refused);

@@ -174,7 +174,7 @@ final class SubtreeReader {
     private void readAgain() {
         stale.clear();
         if (zxidsMissing) {
-            // The events of an old server have no zxid. The revision of a barrier replaces them.
+            // The events of an old server or client have no zxid. The revision of a barrier replaces them.
             barrier = context.renewal().barrier(context.renewal().mark());
         }
         Set<String> paths = new LinkedHashSet<>(announced);

@@ -71,7 +71,7 @@ final class TicketWatch extends ServedWatch {
         int current = ++generation;
         reading = true;
         context.watches().armed(this);
-        context.requests().watchedData(this, path, context.watches(), (code, data, stat) -> {
+        context.requests().watchedData(this, path, context.watches().watcher(), (code, data, stat) -> {
             if (current == generation) {
                 reading = false;
                 answered(code, data, stat, barrier == null ? 0 : barrier.revision());

@@ -23,7 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Values are stored unchanged as the data of nodes, so that other tools can read them. A revision is a zxid. The
  * adapter keeps nodes of its own below {@code /quorate} in its namespace, and creates them with the first session.
- * Servers of version 3.9 or newer report the revisions of events. Older ones, from 3.6 on, cost some more requests.
+ * Servers and clients of version 3.9 or newer report the revisions of events. Older servers, from 3.6 on, and older
+ * clients, from 3.7 on, cost some more requests.
  *
  * <p>If another tool deletes an entry and creates it again, {@code Unchanged} guards and expected revisions may accept
  * the new entry, because ZooKeeper cannot distinguish the two. This does not happen with entries that only Quorate

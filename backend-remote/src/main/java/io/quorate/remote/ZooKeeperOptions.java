@@ -83,8 +83,13 @@ public final class ZooKeeperOptions {
         requireNonNull(ticker, "ticker");
     }
 
-    /** Returns a builder for an ensemble, with defaults for everything else. */
+    /**
+     * Returns a builder for an ensemble, with defaults for everything else.
+     *
+     * @throws IllegalStateException if ZooKeeper's client, Curator or Guava is too old, naming the versions
+     */
     public static Builder builder(String connectString) {
+        Libraries.check();
         return new Builder(connectString);
     }
 

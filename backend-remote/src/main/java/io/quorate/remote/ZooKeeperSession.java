@@ -129,7 +129,7 @@ final class ZooKeeperSession implements Session {
 
     @Override
     public EventLoop eventLoop() {
-        return context.eventLoop();
+        return context.eventLoop().forCallers();
     }
 
     @Override
@@ -300,8 +300,11 @@ final class ZooKeeperSession implements Session {
     /** Handles the expiry of the session. Called on the event loop. */
     void expired() {
         if (!state().isTerminal() && !lifecycle.isClosing()) {
-            end(SessionState.EXPIRED, new SessionExpiredException(id()));
-            closeConnection(() -> {});
+            try {
+                end(SessionState.EXPIRED, new SessionExpiredException(id()));
+            } finally {
+                closeConnection(() -> {});
+            }
         }
     }
 

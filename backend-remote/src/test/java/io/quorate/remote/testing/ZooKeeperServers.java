@@ -394,7 +394,7 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
         if (!sessions().contains(sessionId)) {
             throw new IllegalArgumentException("no session 0x" + Long.toHexString(sessionId));
         }
-        leading().expire(sessionId);
+        leading().closeSession(sessionId);
         await().until(() -> running().noneMatch(server -> sessions(server).contains(sessionId)));
     }
 

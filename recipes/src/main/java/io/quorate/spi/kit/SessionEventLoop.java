@@ -15,6 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -32,12 +33,25 @@ public final class SessionEventLoop implements EventLoop {
     private static final long LONGEST_DELAY_NANOS = Long.MAX_VALUE / 2;
 
     private final Ticker ticker;
+    private final Consumer<Throwable> onFailure;
+    private final EventLoop forCallers = new ForCallers();
     private final ScheduledThreadPoolExecutor executor;
     private final Set<Timer> timers = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Thread thread;
 
     /** Creates an event loop that measures delays with a ticker. It starts no thread yet. */
     public SessionEventLoop(Ticker ticker) {
+        this(ticker, SessionEventLoop::logFailure);
+    }
+
+    /**
+     * Creates an event loop for a backend that cannot continue after one of its own tasks has stopped halfway. Its
+     * session must return {@link #forCallers()} as its event loop.
+     *
+     * @param onFailure receives, on the event loop, the exception or error that a task has thrown
+     */
+    public SessionEventLoop(Ticker ticker, Consumer<Throwable> onFailure) {
+        this.onFailure = Objects.requireNonNull(onFailure, "onFailure");
         this.ticker = Objects.requireNonNull(ticker, "ticker");
         executor = new ScheduledThreadPoolExecutor(1, this::newThread);
         executor.setRemoveOnCancelPolicy(true);
@@ -50,6 +64,11 @@ public final class SessionEventLoop implements EventLoop {
         created.setDaemon(true);
         thread = created;
         return created;
+    }
+
+    /** Returns this event loop for the tasks of recipes and users. If one of those throws, it is only logged. */
+    public EventLoop forCallers() {
+        return forCallers;
     }
 
     /** Names the thread after its session, once the session is known. */
@@ -109,14 +128,52 @@ public final class SessionEventLoop implements EventLoop {
         }
     }
 
-    private static Runnable guarded(Runnable task) {
+    private Runnable guarded(Runnable task) {
         return () -> {
             try {
                 task.run();
             } catch (Throwable e) {
-                log.error("A task of an event loop threw; the event loop continues", e);
+                logged(() -> onFailure.accept(e)).run();
             }
         };
+    }
+
+    private static Runnable logged(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (Throwable e) {
+                logFailure(e);
+            }
+        };
+    }
+
+    private static void logFailure(Throwable e) {
+        log.error("A task of an event loop threw; the event loop continues", e);
+    }
+
+    /** Keeps the failures of callers' tasks away from the backend. */
+    private final class ForCallers implements EventLoop {
+
+        @Override
+        public void execute(Runnable task) {
+            executor.execute(logged(task));
+        }
+
+        @Override
+        public Subscription schedule(Runnable task, Duration delay) {
+            return SessionEventLoop.this.schedule(logged(task), delay);
+        }
+
+        @Override
+        public Ticker ticker() {
+            return ticker;
+        }
+
+        @Override
+        public boolean inEventLoop() {
+            return SessionEventLoop.this.inEventLoop();
+        }
     }
 
     /** A task that is due at an instant on the ticker, which may run slower than the executor's clock. */
