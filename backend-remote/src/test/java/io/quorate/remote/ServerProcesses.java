@@ -8,6 +8,7 @@ import io.quorate.spi.BackendView.Role;
 import io.quorate.spi.testing.TcpProxy;
 import io.quorate.support.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,8 @@ final class ServerProcesses implements AutoCloseable {
         this.directory = directory;
         for (int server = 0; server < SIZE; server++) {
             int securePort = ports.get(3 * SIZE + server);
-            delays.add(ZooKeeperProxy.start(new InetSocketAddress("127.0.0.1", ports.get(server))));
+            delays.add(
+                    ZooKeeperProxy.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(server))));
             fromClients.add(
                     new TcpProxy(tls.isEmpty() ? delays.get(server).address().getPort() : securePort));
             Path data = Files.createDirectories(directory.resolve("server-" + server));
