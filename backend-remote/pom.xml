@@ -233,5 +233,31 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <id>mutate</id>
+      <activation>
+        <property>
+          <name>mutate</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <executions>
+              <execution>
+                <id>mutate</id>
+                <configuration>
+                  <jvmArgs combine.children="append">
+                    <arg>-Dzookeeper.enforceQuota=true</arg>
+                  </jvmArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -8,6 +8,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Watch;
@@ -37,18 +38,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Watches on a server that refuses requests because it is too busy, as with {@code zookeeper.throttledOpWaitTime}. */
+/** Sessions on a server that refuses requests because it is too busy, as with {@code zookeeper.throttledOpWaitTime}. */
 @Timeout(60)
 @Gate
 final class BusyServerTest {
 
     private static final Key KEY = Key.of("queue");
 
-    /** Refuses some requests that concern watches. */
+    /** Refuses some requests that concern watches or renew a session. */
     private static final class BusyServer extends ZooKeeperServer {
 
         /** The number of requests that it will refuse as too busy. */
         private final AtomicInteger throttled = new AtomicInteger();
+
+        /** The number of renewals that it will refuse as too busy. */
+        private final AtomicInteger throttledRenewals = new AtomicInteger();
 
         private volatile boolean refusesWatches;
 
@@ -62,10 +66,16 @@ final class BusyServerTest {
             boolean removesWatches = request.type == OpCode.removeWatches;
             if (setsWatches && refusesWatches) {
                 request.setException(new KeeperException.UnimplementedException());
-            } else if ((setsWatches || removesWatches) && throttled.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+            } else if ((setsWatches || removesWatches) && take(throttled)) {
+                request.setIsThrottled(true);
+            } else if (request.type == OpCode.setData && take(throttledRenewals)) {
                 request.setIsThrottled(true);
             }
             super.submitRequestNow(request);
+        }
+
+        private static boolean take(AtomicInteger refusals) {
+            return refusals.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
         }
     }
 
@@ -174,6 +184,20 @@ final class BusyServerTest {
         await(other.commit(Commit.builder().update(KEY, null).build()));
 
         await().until(() -> recorder.batches.size() == 2);
+    }
+
+    /** A refused renewal is no longer in flight. If it still counted, two of them would stop the renewals. */
+    @Test
+    void renewalsContinueAfterTheServerWasTooBusy() {
+        other.close();
+        server.throttledRenewals.set(3);
+        await(session.get(KEY, Read.LATEST));
+        await().until(() -> server.throttledRenewals.get() == 0);
+        long now = session.ticker().nanos();
+        long proof = session.options().timeout().toNanos() / 2;
+
+        // Only a renewal that is sent from now on can prove the session for that long.
+        await().until(() -> session.provenUntilNanos() - now > proof);
     }
 
     @Test

@@ -2,8 +2,14 @@ package io.quorate.remote;
 
 import java.net.InetSocketAddress;
 import java.util.Collection;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.utils.DefaultZookeeperFactory;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.HostProvider;
 import org.apache.zookeeper.client.StaticHostProvider;
+import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
  * Lets a client of ZooKeeper reconnect at once. It otherwise sleeps for up to a second after each lost connection, and
@@ -18,6 +24,19 @@ final class PromptServerList implements HostProvider {
 
     PromptServerList(Collection<InetSocketAddress> servers) {
         this.servers = new StaticHostProvider(servers);
+    }
+
+    /** Returns a builder for clients that use such a list. */
+    static CuratorFrameworkFactory.Builder curator() {
+        return CuratorFrameworkFactory.builder().zookeeperFactory(new DefaultZookeeperFactory() {
+            @Override
+            public ZooKeeper newZooKeeper(
+                    String servers, int timeout, Watcher watcher, boolean readOnly, ZKClientConfig config)
+                    throws Exception {
+                PromptServerList list = new PromptServerList(new ConnectStringParser(servers).getServerAddresses());
+                return new ZooKeeper(servers, timeout, watcher, readOnly, list, config);
+            }
+        });
     }
 
     @Override

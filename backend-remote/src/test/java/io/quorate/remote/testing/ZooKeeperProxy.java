@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -152,6 +153,14 @@ public final class ZooKeeperProxy implements AutoCloseable {
         CompletableFuture<Void> quiet = new CompletableFuture<>();
         run(() -> loop.whenQuiet(WAIT_LIMIT.toNanos(), quiet));
         await(quiet);
+    }
+
+    /** Shows each further request to the observer, before the server receives it. */
+    public void observeRequests(Consumer<Frame> observer) {
+        cutBeforeRequest(request -> {
+            observer.accept(request);
+            return false;
+        });
     }
 
     // Faults.
