@@ -45,6 +45,11 @@
       <artifactId>quorate-backend-remote</artifactId>
     </dependency>
     <dependency>
+      <!-- For the migration from Curator. -->
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
@@ -54,6 +59,11 @@
       <!-- The tests also run the samples on a real ZooKeeper server. -->
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

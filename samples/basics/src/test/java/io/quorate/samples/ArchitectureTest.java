@@ -6,7 +6,7 @@ import java.util.Set;
 
 final class ArchitectureTest extends ArchitectureContract implements PublicTextContract {
     private static final Set<String> ALLOWED_PACKAGES = Set.of(
-            // For a sample of the port for unmodified ZooKeeper clients.
+            // For the samples of the migration and of the port for unmodified ZooKeeper clients.
             "org.apache.curator..",
             "io.quorate..",
             "javax.sql",
