@@ -40,14 +40,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares Quorate's lock with Curator's on three server processes, of which one fails. Each server has two holders of
  * each library, and a rival waits for each lock. The test prints who kept a lock, and how long the hand-over took.
  *
- * <p>One difference is intended. If the leader falls silent, the servers need 10 seconds to replace it. That is longer
- * than a lease is proven with the default session timeout.
+ * <p>One difference is intended. If the leader freezes, the servers need 10 seconds to replace it. That is longer than
+ * a lease is proven with the default session timeout.
  */
 @Full
 @Isolated
@@ -55,8 +54,8 @@ final class ServerFaultsTest {
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
 
-    /** A client may try the silent server first, and pauses before each attempt. */
-    private static final Duration LONGEST_RECONNECTION = Duration.ofSeconds(9);
+    /** A proof lasts for 30 % of this after a fault: 10 seconds for the servers, and up to 9 to reconnect. */
+    private static final Duration SURVIVES_A_FROZEN_LEADER = Duration.ofSeconds(70);
 
     /** Curator asks for 60 seconds, and servers grant 40 by default. */
     private static final int CURATOR_TIMEOUT_MILLIS = 40_000;
@@ -93,7 +92,9 @@ final class ServerFaultsTest {
         try (ServerProcesses servers = new ServerProcesses(directory, tls)) {
             // The leader comes last, because its fault changes the roles.
             int leader = servers.awaitLeader();
-            for (int next = 1; next <= ServerProcesses.SIZE; next++) {
+            // Elections bypass the proxies, so the servers would elect a leader again that is cut off from them.
+            int last = fault == Fault.CUT_OFF_FROM_SERVERS ? ServerProcesses.SIZE - 1 : ServerProcesses.SIZE;
+            for (int next = 1; next <= last; next++) {
                 compare(servers, fault, (leader + next) % ServerProcesses.SIZE);
             }
         }
@@ -106,11 +107,9 @@ final class ServerFaultsTest {
         }
     }
 
-    /** The servers replace the leader after 10 seconds. If they first try it again, they need 30. */
-    @ParameterizedTest
-    @ValueSource(ints = {70, 130})
-    void longSessionSurvivesAFrozenLeader(int seconds) throws Exception {
-        sessionTimeout = Duration.ofSeconds(seconds);
+    @Test
+    void longSessionSurvivesAFrozenLeader() throws Exception {
+        sessionTimeout = SURVIVES_A_FROZEN_LEADER;
         try (ServerProcesses servers = new ServerProcesses(directory, tls)) {
             compare(servers, Fault.FROZEN, servers.awaitLeader());
         }
@@ -150,8 +149,8 @@ final class ServerFaultsTest {
             for (int victim : victims) {
                 servers.set(fault, victim, true);
             }
-            boolean leaderIsSilent = hitsLeader && (fault == Fault.FROZEN || fault == Fault.CUT_OFF_FROM_SERVERS);
-            Duration outage = leaderIsSilent ? servers.awaitSuccessorOf(leader) : Duration.ZERO;
+            boolean losesLeader = hitsLeader && (fault == Fault.FROZEN || fault == Fault.KILLED);
+            Duration outage = losesLeader ? servers.awaitSuccessorOf(leader) : Duration.ZERO;
             // By then, each proof from before the fault has ended, and ZooKeeper's client has noticed a silent server.
             Duration observed = Duration.ofSeconds(5).plus(sessionTimeout.dividedBy(2));
             await().pollDelay(observed).atMost(observed.multipliedBy(2)).until(() -> true);
@@ -167,9 +166,7 @@ final class ServerFaultsTest {
                     handOver(curator),
                     handOver(quorate));
             assertThat(quorate).noneMatch(contest -> contest.overlapped().get(), "two holders");
-            // The last proof lasts for at least 30 % of the timeout.
-            Duration survived = sessionTimeout.multipliedBy(3).dividedBy(10).minus(LONGEST_RECONNECTION);
-            if (!leaderIsSilent || outage.compareTo(survived) < 0) {
+            if (!(hitsLeader && fault == Fault.FROZEN && sessionTimeout.equals(DEFAULT_TIMEOUT))) {
                 assertThat(kept).as("locks that Quorate kept").isEqualTo(quorate.size());
             }
         } finally {

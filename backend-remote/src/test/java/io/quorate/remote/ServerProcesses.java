@@ -10,6 +10,7 @@ import io.quorate.support.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** Three ZooKeeper servers in processes of their own, with the usual timing. Proxies carry all but the elections. */
 final class ServerProcesses implements AutoCloseable {
@@ -59,7 +61,7 @@ final class ServerProcesses implements AutoCloseable {
                     "tickTime=2000",
                     "initLimit=10",
                     "syncLimit=5",
-                    "maxSessionTimeout=130000",
+                    "maxSessionTimeout=70000",
                     "maxClientCnxns=0",
                     "forceSync=no",
                     "admin.enableServer=false",
@@ -73,13 +75,31 @@ final class ServerProcesses implements AutoCloseable {
                 tls.forEach((name, value) -> lines.add(name.replaceFirst("^zookeeper.", "") + "=" + value));
             }
             for (int other = 0; other < SIZE; other++) {
-                between[server][other] = new TcpProxy(ports.get(SIZE + other));
+                int quorumPort = ports.get(SIZE + other);
+                between[server][other] = new TcpProxy(() -> onceOpen(quorumPort));
                 int port = other == server ? ports.get(SIZE + other) : between[server][other].port();
                 lines.add("server." + (other + 1) + "=127.0.0.1:" + port + ":" + ports.get(2 * SIZE + other));
             }
             Files.write(data.resolve("zoo.cfg"), lines);
             start(server);
         }
+    }
+
+    /**
+     * Waits until a new leader listens. A follower would retry a refused connection. But the proxy has accepted it, and
+     * closing it would cost the election 20 seconds.
+     */
+    private static int onceOpen(int port) {
+        try {
+            await().dontCatchUncaughtExceptions()
+                    .ignoreExceptions()
+                    .pollDelay(Duration.ZERO)
+                    .atMost(Duration.ofSeconds(4))
+                    .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
+        } catch (ConditionTimeoutException e) {
+            // The proxy fails to connect, too.
+        }
+        return port;
     }
 
     private void start(int server) throws IOException {
