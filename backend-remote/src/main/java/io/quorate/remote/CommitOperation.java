@@ -181,7 +181,7 @@ final class CommitOperation extends SlottedWrite {
         if (code == Code.NONODE) {
             restoreLayout();
         } else {
-            failNow(Replies.failure(code, "a commit"));
+            failNow(context.acl().failure(code, "a commit"));
         }
     }
 
@@ -204,14 +204,14 @@ final class CommitOperation extends SlottedWrite {
         failNow(changeFailure(step.index(), op, code));
     }
 
-    private static QuorateException changeFailure(int index, Op op, Code code) {
+    private QuorateException changeFailure(int index, Op op, Code code) {
         return switch (code) {
             case NODEEXISTS -> CommitFailedException.keyExists(index, op.key());
             case NONODE -> CommitFailedException.noSuchKey(index, op.key());
             case BADVERSION -> CommitFailedException.unexpectedRevision(index, op.key(), expectation(op));
             case NOTEMPTY -> CommitFailedException.hasChildren(index, op.key());
             case NOCHILDRENFOREPHEMERALS -> CommitFailedException.parentIsOwned(index, op.key());
-            default -> Replies.failure(code, "a change of " + op.key());
+            default -> context.acl().failure(code, "a change of " + op.key());
         };
     }
 

@@ -8,13 +8,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.curator.RetryPolicy;
 import org.apache.curator.RetrySleeper;
 import org.apache.curator.framework.AuthInfo;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.api.UnhandledErrorListener;
 import org.apache.curator.utils.ThreadUtils;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
@@ -42,7 +45,7 @@ final class Connection {
     Connection(CuratorSettings settings, Duration sessionTimeout, Watcher watcher) {
         CuratorFrameworkFactory.Builder builder = settings.given();
         ZKClientConfig client = clientConfig(settings);
-        handle = new PinnedHandle(builder.getZookeeperFactory(), watcher, client);
+        handle = new PinnedHandle(builder.getZookeeperFactory(), watcher, client, millis(settings.connectionTimeout()));
         CuratorFrameworkFactory.Builder own = settings.newBuilder();
         logins = own.getAuthInfos();
         curator = own.sessionTimeoutMs(millis(sessionTimeout))
@@ -64,9 +67,20 @@ final class Connection {
         return new ClientProperties(settings.options(), settings.given().getZkClientConfig(), closeMillis);
     }
 
-    /** Begins to connect, without waiting for a server. */
-    void start() {
+    /**
+     * Begins to connect, without waiting for a server.
+     *
+     * @throws ExecutionException with the reason why Curator could not start, which it reports only to listeners
+     */
+    void start() throws ExecutionException {
+        AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+        UnhandledErrorListener listener = (message, cause) -> failure.compareAndSet(null, cause);
+        curator.getUnhandledErrorListenable().addListener(listener);
         curator.start();
+        curator.getUnhandledErrorListenable().removeListener(listener);
+        if (failure.get() != null) {
+            throw new ExecutionException(failure.get());
+        }
     }
 
     /** Returns the handle. Only after {@link #start()}. */

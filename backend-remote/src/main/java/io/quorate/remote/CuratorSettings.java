@@ -25,6 +25,10 @@ import org.apache.zookeeper.data.ACL;
  */
 final class CuratorSettings {
 
+    // Curator's built-in timeouts. A new builder may have others, from the system properties curator-default-*.
+    private static final int CURATOR_SESSION_TIMEOUT_MILLIS = 60_000;
+    private static final int CURATOR_CONNECTION_TIMEOUT_MILLIS = 15_000;
+
     private final ZooKeeperOptions options;
     private final CuratorFrameworkFactory.Builder defaults = CuratorFrameworkFactory.builder();
     private final CuratorFrameworkFactory.Builder given;
@@ -161,7 +165,7 @@ final class CuratorSettings {
 
     AccessLists accessLists() {
         List<ACL> acl = options.acl();
-        return hasAclProvider() ? AccessLists.from(given.getAclProvider()) : path -> acl;
+        return hasAclProvider() ? new ProvidedAccessLists(given.getAclProvider()) : path -> acl;
     }
 
     private boolean hasAclProvider() {
@@ -173,7 +177,7 @@ final class CuratorSettings {
                 options.connectionTimeout(),
                 ZooKeeperOptions.DEFAULT_CONNECTION_TIMEOUT,
                 given.getConnectionTimeoutMs(),
-                defaults.getConnectionTimeoutMs());
+                CURATOR_CONNECTION_TIMEOUT_MILLIS);
     }
 
     Duration sessionTimeout(SessionOptions session) {
@@ -181,7 +185,7 @@ final class CuratorSettings {
                 session.timeout(),
                 SessionOptions.DEFAULT_TIMEOUT,
                 given.getSessionTimeoutMs(),
-                defaults.getSessionTimeoutMs());
+                CURATOR_SESSION_TIMEOUT_MILLIS);
     }
 
     /** A timeout of the builder replaces Quorate's default. Neither side shows whether a default value was set. */

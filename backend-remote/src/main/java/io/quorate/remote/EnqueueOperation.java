@@ -325,7 +325,7 @@ final class EnqueueOperation extends SlottedWrite {
         } else if (code == Code.NODEEXISTS) {
             failNow(new BackendUnavailableException("the name of a new ticket was taken; try again", null));
         } else {
-            failNow(Replies.failure(code, "a ticket of " + queue));
+            failNow(context.acl().failure(code, "a ticket of " + queue));
         }
     }
 
@@ -358,7 +358,7 @@ final class EnqueueOperation extends SlottedWrite {
         } else if (outcome == Code.NOCHILDRENFOREPHEMERALS) {
             parentFailure = CommitFailedException.parentIsOwned(0, queue);
         } else if (outcome != Code.OK && outcome != Code.NODEEXISTS && outcome != Code.NONODE) {
-            parentFailure = Replies.failure(outcome, "creating " + level + " for the queue " + queue);
+            parentFailure = context.acl().failure(outcome, "creating " + level + " for the queue " + queue);
         }
     }
 

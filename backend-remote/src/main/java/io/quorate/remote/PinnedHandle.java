@@ -31,16 +31,18 @@ final class PinnedHandle implements ZookeeperFactory {
     private final ZookeeperFactory delegate;
     private final Watcher watcher;
     private final ZKClientConfig clientConfig;
+    private final int connectionTimeoutMillis;
     private volatile @Nullable ZooKeeper zooKeeper;
     private volatile String servers = "";
 
     /** Null if the user's factory has created the handle. */
     private volatile @Nullable ServerRotation rotation;
 
-    PinnedHandle(ZookeeperFactory delegate, Watcher watcher, ZKClientConfig clientConfig) {
+    PinnedHandle(ZookeeperFactory delegate, Watcher watcher, ZKClientConfig clientConfig, int connectionTimeoutMillis) {
         this.delegate = delegate;
         this.watcher = watcher;
         this.clientConfig = clientConfig;
+        this.connectionTimeoutMillis = connectionTimeoutMillis;
     }
 
     @Override
@@ -50,7 +52,7 @@ final class PinnedHandle implements ZookeeperFactory {
         if (delegate.getClass() != DefaultZookeeperFactory.class) {
             return pin(delegate.newZooKeeper(connectString, sessionTimeout, observed(curator), false, clientConfig));
         }
-        ServerRotation own = new ServerRotation(connectString, sessionTimeout);
+        ServerRotation own = new ServerRotation(connectString, sessionTimeout, connectionTimeoutMillis);
         rotation = own;
         return pin(new ZooKeeper(connectString, sessionTimeout, observed(curator), false, own, clientConfig));
     }
@@ -78,8 +80,10 @@ final class PinnedHandle implements ZookeeperFactory {
         };
     }
 
-    private static boolean isForCurator(Watcher.Event.KeeperState state) {
-        return state != Watcher.Event.KeeperState.Disconnected && state != Watcher.Event.KeeperState.Expired;
+    private static boolean isForCurator(Watcher.Event.@Nullable KeeperState state) {
+        return state != null
+                && state != Watcher.Event.KeeperState.Disconnected
+                && state != Watcher.Event.KeeperState.Expired;
     }
 
     /** Returns the handle, once Curator has started. */

@@ -118,7 +118,7 @@ final class Preparation extends PendingOperation {
             } else if (outcome == Code.NODEEXISTS || outcome == Code.NONODE) {
                 retry(what, outcome);
             } else {
-                whenFailed.accept(Replies.failure(outcome, what));
+                whenFailed.accept(context.acl().failure(outcome, what));
             }
         });
     }
@@ -146,7 +146,7 @@ final class Preparation extends PendingOperation {
         } else if (outcome == Code.NONODE) {
             retry("creating " + slot().getPath(), outcome);
         } else {
-            whenFailed.accept(Replies.failure(outcome, "opening a session"));
+            whenFailed.accept(context.acl().failure(outcome, "opening a session"));
         }
     }
 

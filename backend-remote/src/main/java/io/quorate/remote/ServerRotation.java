@@ -20,33 +20,34 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerRotation implements HostProvider {
 
-    /** What the default session timeout gives each of three servers to accept a reconnection. */
-    private static final int LONGEST_RECONNECT_MILLIS = 5_000;
+    /** What the default session timeout gives each of three servers to accept a connection. */
+    private static final int LONGEST_WAIT_MILLIS = 5_000;
 
     private final HostProvider delegate;
     private final int sessionTimeoutMillis;
+    private final int firstWaitMillis;
     private volatile List<InetSocketAddress> servers;
     private volatile @Nullable InetSocketAddress current;
     private volatile boolean leaving;
 
-    ServerRotation(String connectString, int sessionTimeoutMillis) {
+    ServerRotation(String connectString, int sessionTimeoutMillis, int connectionTimeoutMillis) {
         this.servers = new ConnectStringParser(connectString).getServerAddresses();
         this.delegate = new StaticHostProvider(servers);
         this.sessionTimeoutMillis = sessionTimeoutMillis;
+        this.firstWaitMillis = Math.max(LONGEST_WAIT_MILLIS, connectionTimeoutMillis / 2);
     }
 
     /**
      * The client only divides the session timeout by this number, and waits that long for a server. With three servers,
-     * a frozen one would outlast the proof of any session timeout. The first connection keeps the client's own limit,
-     * because it needs a write.
+     * a frozen one would outlast the proof of any session timeout. The first connection needs a write, which may be
+     * slow. A server gets up to half of the connection timeout for it, so that time remains for the next server.
      */
     @Override
     public int size() {
-        return current == null || distinctServers().size() == 1
+        int wait = current == null ? firstWaitMillis : LONGEST_WAIT_MILLIS;
+        return distinctServers().size() == 1
                 ? delegate.size()
-                : Math.max(
-                        delegate.size(),
-                        IntMath.divide(sessionTimeoutMillis, LONGEST_RECONNECT_MILLIS, RoundingMode.CEILING));
+                : Math.max(delegate.size(), IntMath.divide(sessionTimeoutMillis, wait, RoundingMode.CEILING));
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.apache.zookeeper.WatchedEvent;
@@ -38,6 +39,10 @@ final class SessionConnector {
     private static final String LOGIN_FAILED =
             "the SASL login failed; check the section Client of the JAAS configuration, and"
                     + " the log of ZooKeeper's client";
+
+    private static final String LOGIN_IMPOSSIBLE =
+            "the SASL login could not begin; for a DigestLoginModule, set zookeeper.fips-mode to false, because"
+                    + " the FIPS mode disables DIGEST-MD5. Otherwise, check the log of ZooKeeper's client";
 
     private final ZooKeeperOptions config;
     private final Capabilities capabilities;
@@ -101,15 +106,24 @@ final class SessionConnector {
             }
         } catch (RejectedExecutionException closed) {
             log.debug("The backend was closed while a session was opened");
+        } catch (ExecutionException e) {
+            notStarted(requireNonNull(e.getCause()));
         } catch (RuntimeException | LinkageError e) {
-            // The message of an error about a missing class is only the name of the class.
-            fail(new BackendUnavailableException("the ZooKeeper client could not be started: " + e, e));
+            notStarted(e);
         }
+    }
+
+    private void notStarted(Throwable cause) {
+        // The message of an error about a missing class is only the name of the class.
+        fail(new BackendUnavailableException("the ZooKeeper client could not be started: " + cause, cause));
     }
 
     /** Receives the changes of the connection. */
     private void process(WatchedEvent event) {
-        if (event.getType() == Event.EventType.None) {
+        if (event.getState() == null) {
+            // ZooKeeper's client has found no SASL mechanism, and has stopped.
+            denied(LOGIN_IMPOSSIBLE);
+        } else if (event.getType() == Event.EventType.None) {
             changed(event.getState());
         }
     }
@@ -161,22 +175,25 @@ final class SessionConnector {
     }
 
     private void authFailed() {
-        ZooKeeperSession opened = session;
-        boolean continues = connection().zooKeeper().getState().isAlive();
-        if (continues && !(config.authentication() instanceof ZooKeeperOptions.Authentication.Sasl)) {
+        if (!connection().zooKeeper().getState().isAlive()) {
+            denied("ZooKeeper refuses the credentials; check the authentication, and the section"
+                    + " Client of the JAAS configuration if there is one");
+        } else if (config.authentication() instanceof ZooKeeperOptions.Authentication.Sasl) {
+            denied(LOGIN_FAILED);
+        } else {
             // The JAAS login failed, perhaps because its section is missing or wrong. ZooKeeper's client
             // logs the reason and continues without SASL, as it does for Curator.
             lacksLogin = true;
-        } else if (opened != null) {
-            log.error("Session {} ends: ZooKeeper refuses its credentials", opened.id());
+        }
+    }
+
+    private void denied(String reason) {
+        ZooKeeperSession opened = session;
+        if (opened != null) {
+            log.error("Session {} ends: {}", opened.id(), reason);
             opened.expired();
         } else {
-            fail(new AccessDeniedException(
-                    continues
-                            ? LOGIN_FAILED
-                            : "ZooKeeper refuses the credentials; check the authentication, and the section"
-                                    + " Client of the JAAS configuration if there is one",
-                    null));
+            fail(new AccessDeniedException(reason, null));
         }
     }
 
@@ -240,6 +257,10 @@ final class SessionConnector {
     }
 
     private void refused(QuorateException failure) {
+        if (connection().zooKeeper().getState() == ZooKeeper.States.AUTH_FAILED) {
+            // The refusal has overtaken the event that gives its reason.
+            return;
+        }
         boolean needsLogin = lacksLogin && failure instanceof AccessDeniedException;
         fail(
                 needsLogin

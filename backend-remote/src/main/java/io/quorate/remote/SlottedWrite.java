@@ -179,7 +179,7 @@ abstract class SlottedWrite extends PendingOperation {
             return;
         }
         if (results.isEmpty()) {
-            failNow(Replies.failure(code, "a commit"));
+            failNow(context.acl().failure(code, "a commit"));
             return;
         }
         if (failure >= 0) {
@@ -234,7 +234,7 @@ abstract class SlottedWrite extends PendingOperation {
         switch (code) {
             case BADVERSION, NODEEXISTS -> readSlot();
             case NONODE -> slotGone();
-            default -> failNow(Replies.failure(code, "a commit"));
+            default -> failNow(context.acl().failure(code, "a commit"));
         }
     }
 

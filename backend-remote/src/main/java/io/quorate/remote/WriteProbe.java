@@ -1,5 +1,7 @@
 package io.quorate.remote;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.quorate.Subscription;
 import io.quorate.spi.kit.BackendText;
 import java.io.IOException;
@@ -39,7 +41,9 @@ final class WriteProbe implements Runnable, Subscription {
     @Override
     public void run() {
         try {
-            ZooKeeper handle = handles.open(event -> states.add(event.getState()));
+            // The event has no state if the SASL login cannot begin.
+            ZooKeeper handle =
+                    handles.open(event -> states.add(requireNonNullElse(event.getState(), KeeperState.AuthFailed)));
             try {
                 if (awaitWrite(handle)) {
                     whenConfirmed.run();

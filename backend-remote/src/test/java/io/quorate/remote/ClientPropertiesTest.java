@@ -12,11 +12,20 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.support.Gate;
+import java.io.File;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.function.Supplier;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
 import javax.security.auth.login.Configuration;
@@ -120,6 +129,47 @@ final class ClientPropertiesTest {
                     .hasMessageContaining("JAAS");
             System.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, "Missing");
             assertThatThrownBy(() -> Quorate.open(uri + "/new")).hasMessageContainingAll("NOAUTH", "SASL login failed");
+        }
+    }
+
+    @Test
+    void digestLoginInFipsModeNamesTheProperty() throws Exception {
+        System.setProperty("zookeeper.fips-mode", "true");
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
+            jaas("secret");
+
+            assertThatThrownBy(() -> Quorate.open("zookeeper://" + servers.connectString()))
+                    .isInstanceOf(AccessDeniedException.class)
+                    .hasMessageContainingAll("SASL login", "zookeeper.fips-mode");
+        }
+    }
+
+    /** Curator reads these properties when its class is loaded, so the test loads it again. */
+    @Test
+    void defaultTimeoutsOfCuratorCount() throws Exception {
+        System.setProperty("curator-default-session-timeout", "23000");
+        System.setProperty("curator-default-connection-timeout", "7000");
+        List<URL> classPath = new ArrayList<>();
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            classPath.add(Path.of(entry).toUri().toURL());
+        }
+        try (URLClassLoader loader =
+                new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            Constructor<?> timeouts = loader.loadClass(Timeouts.class.getName()).getDeclaredConstructor();
+            timeouts.setAccessible(true);
+
+            assertThat(((Supplier<?>) timeouts.newInstance()).get())
+                    .isEqualTo(List.of(Duration.ofSeconds(23), Duration.ofSeconds(7)));
+        }
+    }
+
+    static final class Timeouts implements Supplier<List<Duration>> {
+        @Override
+        public List<Duration> get() {
+            CuratorSettings settings = new CuratorSettings(ZooKeeperOptions.builder("unused")
+                    .curator(CuratorFrameworkFactory::builder)
+                    .build());
+            return List.of(settings.sessionTimeout(SessionOptions.builder("x").build()), settings.connectionTimeout());
         }
     }
 

@@ -49,6 +49,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -251,11 +252,37 @@ final class CuratorSettingsTest {
         try (ZooKeeperBackend backend = backend(plain().aclProvider(failing))) {
             Session session = open(backend);
 
-            assertThatThrownBy(() -> await(session.commit(
-                            Commit.builder().create(Key.of("bad"), VALUE).build())))
-                    .isInstanceOf(AccessDeniedException.class);
+            for (String name : List.of("bad", "bad/child")) {
+                Key key = Key.of(name);
+                assertProviderIsTheCause(() ->
+                        await(session.commit(Commit.builder().create(key, VALUE).build())));
+                assertProviderIsTheCause(() -> await(
+                        session.commit(Commit.builder().createOwned(key, VALUE).build())));
+                assertProviderIsTheCause(() -> await(session.enqueue(key, "x", null)));
+            }
             await(session.commit(Commit.builder().create(Key.of("good"), VALUE).build()));
         }
+    }
+
+    @Test
+    void failingProviderIsTheCauseOfAFailedStart() {
+        ACLProvider failing = provider(path -> {
+            throw new IllegalStateException("no list");
+        });
+        try (ZooKeeperBackend backend = backend(plain().aclProvider(failing));
+                ZooKeeperBackend working = backend(plain())) {
+            assertProviderIsTheCause(() -> open(backend));
+            // Once the shared nodes exist, only the slot is refused.
+            open(working);
+            assertProviderIsTheCause(() -> open(backend));
+        }
+    }
+
+    private static void assertProviderIsTheCause(ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOf(AccessDeniedException.class)
+                .hasMessageContaining("aclProvider")
+                .hasRootCauseMessage("no list");
     }
 
     @Test

@@ -16,11 +16,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.apache.curator.ensemble.fixed.FixedEnsembleProvider;
 import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.utils.DefaultZookeeperFactory;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A start that fails names its cause, and the first start of a namespace is short. */
 @Gate
@@ -71,6 +80,48 @@ final class FailedStartTest {
                                     "zookeeper.ssl.trustStore.location", "missing.pem"))
                             .connectionTimeout(NEVER))
                     .hasMessageContainingAll("TLS", "missing.pem");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"zookeeper.clientCnxnSocket, no.Such", "zookeeper.request.timeout, abc"})
+    void badClientPropertyFailsAtOnce(String key, String value) {
+        failureOf(ZooKeeperOptions.builder("127.0.0.1:1")
+                        .clientProperties(Map.of(key, value))
+                        .connectionTimeout(NEVER))
+                .hasMessageContaining("could not be started")
+                .rootCause()
+                .hasMessageContaining(value);
+    }
+
+    @Test
+    void failureOfTheUsersCodeIsTheCause() {
+        // The backend's own executors throw this type once it is closed.
+        RuntimeException cause = new RejectedExecutionException("broken");
+        List<UnaryOperator<CuratorFrameworkFactory.Builder>> settings = List.of(
+                builder -> builder.zookeeperFactory(new DefaultZookeeperFactory() {
+                    @Override
+                    public ZooKeeper newZooKeeper(
+                            String servers, int timeout, Watcher watcher, boolean readOnly, ZKClientConfig config) {
+                        throw cause;
+                    }
+                }),
+                builder -> builder.ensembleProvider(new FixedEnsembleProvider("127.0.0.1:1") {
+                    @Override
+                    public void start() {
+                        throw cause;
+                    }
+                }),
+                builder -> builder.threadFactory(task -> {
+                    throw cause;
+                }));
+
+        for (UnaryOperator<CuratorFrameworkFactory.Builder> setting : settings) {
+            failureOf(ZooKeeperOptions.builder("127.0.0.1:1")
+                            .curator(() -> setting.apply(CuratorFrameworkFactory.builder()))
+                            .connectionTimeout(NEVER))
+                    .hasMessageContaining("broken")
+                    .hasRootCause(cause);
         }
     }
 

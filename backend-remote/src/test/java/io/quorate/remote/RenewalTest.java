@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -67,6 +68,10 @@ class RenewalTest {
     private final ZooKeeper operator = new ZooKeeper(servers.connectString(), 60_000, event -> {});
 
     private final AtomicLong clock = new AtomicLong();
+
+    /** So many further readings of the clock each advance it by an interval, which makes timers due at once. */
+    private final AtomicLong jumps = new AtomicLong();
+
     private final List<ZooKeeperBackend> backends = new ArrayList<>();
     private String namespace;
     private ZooKeeperProxy proxy;
@@ -77,6 +82,7 @@ class RenewalTest {
     void startProxy() throws Exception {
         // The clock overflows during each proof.
         clock.set(Long.MAX_VALUE - PROOF / 2);
+        jumps.set(0);
         namespace = "/" + UUID.randomUUID();
         proxy = ZooKeeperProxy.start(servers.address(0));
     }
@@ -93,7 +99,7 @@ class RenewalTest {
                 .namespace(Key.of(namespace))
                 .maxSessionTimeout(TIMEOUT)
                 .deferSetup(deferSetup)
-                .ticker(Ticker.virtual(clock::get))
+                .ticker(Ticker.virtual(() -> clock.addAndGet(jumps.getAndDecrement() > 0 ? INTERVAL : 0)))
                 .curator(PromptServerList::curator)
                 .build());
         backends.add(backend);
@@ -109,7 +115,8 @@ class RenewalTest {
     }
 
     private String slot(Session session) {
-        return new Layout(namespace + "/quorate", List.of()).slot(session.id().value(), 0);
+        return new Layout(namespace + "/quorate", path -> List.of())
+                .slot(session.id().value(), 0);
     }
 
     private Predicate<Frame> renewalOf(Session session) {
@@ -234,6 +241,26 @@ class RenewalTest {
 
             eventually(() -> assertThat(session.provenUntilNanos() - due).isEqualTo(PROOF));
         }
+    }
+
+    @Test
+    void serverThatWithholdsItsRepliesReceivesOnlyTwoRenewals() {
+        Session session = open();
+        // The timer then waits for one more step of the clock.
+        delayNext(renewalOf(session), INTERVAL - STEP);
+        await(session.get(KEY, Read.LATEST));
+        List<Frame> requests = new CopyOnWriteArrayList<>();
+        proxy.observeRequests(requests::add);
+        proxy.cutReplies();
+
+        jumps.set(100);
+        eventually(() -> assertThat(jumps).hasValueLessThanOrEqualTo(0));
+        // This read follows all renewals on the connection.
+        assertThat(session.get(Key.of("last"), Read.ANY)).isNotDone();
+        eventually(() -> assertThat(requests).anyMatch(request -> request.names(namespace + "/last")));
+
+        assertThat(requests).filteredOn(renewalOf(session)).hasSize(2);
+        proxy.restore();
     }
 
     @Test

@@ -11,17 +11,20 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.utils.DefaultZookeeperFactory;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -56,6 +59,33 @@ final class StalledServerTest {
     }
 
     StalledServerTest() throws Exception {}
+
+    @Full
+    @Test
+    void firstConnectionGetsPastASilentServer() throws Exception {
+        first.hang();
+        // Each client begins with a random server.
+        openWithLongTimeout(12);
+    }
+
+    @Full
+    @Test
+    void firstConnectionWaitsForAWriteOfThreeSeconds() throws Exception {
+        first.delay(Duration.ofMillis(1_500));
+        second.delay(Duration.ofMillis(1_500));
+        openWithLongTimeout(1);
+    }
+
+    private void openWithLongTimeout(int sessions) {
+        SessionOptions session =
+                SessionOptions.builder("ana").timeout(Duration.ofSeconds(40)).build();
+        try (Backend backend = ZooKeeperBackend.create(options.build())) {
+            assertThat(IntStream.range(0, sessions)
+                            .mapToObj(i -> backend.open(session))
+                            .toList())
+                    .allSatisfy(opening -> assertThat(opening).succeedsWithin(TIMEOUT));
+        }
+    }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
