@@ -12,7 +12,7 @@
   <artifactId>quorate-resilience4j</artifactId>
 
   <name>Quorate for Resilience4j</name>
-  <description>Shares the state of Resilience4j's circuit breakers among all instances.</description>
+  <description>Lets the Resilience4j circuit breakers of all instances share trial calls and overrides.</description>
 
   <properties>
     <!-- Resilience4j has annotations whose own annotations are not on the class path. -->
@@ -25,13 +25,6 @@
         <groupId>io.github.resilience4j</groupId>
         <artifactId>resilience4j-bom</artifactId>
         <version>${resilience4j.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.jetbrains.kotlin</groupId>
-        <artifactId>kotlin-bom</artifactId>
-        <version>1.9.25</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -50,16 +43,6 @@
       <scope>provided</scope>
     </dependency>
 
-    <dependency>
-      <groupId>io.github.resilience4j</groupId>
-      <artifactId>resilience4j-kotlin</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.github.resilience4j</groupId>
-      <artifactId>resilience4j-reactor</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>

@@ -133,7 +133,7 @@ tests:
             exp_annotations:
               summary: An instance refuses the configuration pool. Correct it, or roll it back.
       - {alertname: QuorateConfigurationRefused, eval_time: 61m}
-  - name: a breaker opens briefly, then its probes fail, then it is half open without calls
+  - name: a breaker opens briefly, then its trials fail, then it is half open without calls
     interval: 1m
     input_series:
       - series: quorate_breaker_state{breaker="payments", state="open"}

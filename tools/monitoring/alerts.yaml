@@ -33,7 +33,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "An instance refuses the configuration {{ $labels.config }}. Correct it, or roll it back."
-      # A breaker whose probes fail alternates between open and half open.
+      # A breaker whose trials fail alternates between open and half open.
       - alert: QuorateBreakerOpen
         expr: |
           max by (cluster, namespace, job, application, breaker) (

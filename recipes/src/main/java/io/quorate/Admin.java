@@ -345,8 +345,8 @@ public final class Admin implements RecipeHost {
     }
 
     /**
-     * Watches what the instances of each circuit breaker share: its state, and the calls of each instance. The state
-     * maps the names of the breakers that have calls or an override, or were open lately.
+     * Watches each circuit breaker: its override, and the state and the calls of each instance. The state maps the
+     * names of the breakers that have recent calls or an override.
      *
      * @throws SessionClosedException if the client is closed
      */

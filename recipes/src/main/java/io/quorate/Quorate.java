@@ -124,9 +124,9 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns the circuit breaker of the given name, which all clients on the same backend and namespace share. If this
-     * client has none, starts one with the default options. {@link CircuitBreaker#of(RecipeHost, String,
-     * io.quorate.breaker.CircuitBreakerOptions)} takes others.
+     * Returns this client's circuit breaker of the given name. It shares its trial calls with those of the same name,
+     * backend and namespace. If this client has none, starts one with the default options.
+     * {@link CircuitBreaker#of(RecipeHost, String, io.quorate.breaker.CircuitBreakerOptions)} takes others.
      *
      * @throws SessionClosedException if this client is closed
      */

@@ -151,7 +151,7 @@ final class EnsembleMisuseTest {
                 await().until(() -> latch.state() == RecipeState.FAILED
                         && latch.lastFailure().orElse(null) instanceof SessionClosedException);
             }
-            await().until(() -> breaker.view().authority() == CircuitBreaker.Authority.DETACHED);
+            await().until(() -> !breaker.view().isShared());
         }
     }
 

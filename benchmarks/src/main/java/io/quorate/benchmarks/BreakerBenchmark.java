@@ -39,7 +39,7 @@ public class BreakerBenchmark {
             var view = breaker.view();
             quorate.close();
             ensemble.close();
-            if (view.authority() != io.quorate.breaker.CircuitBreaker.Authority.CLUSTER) {
+            if (!view.isShared()) {
                 throw new IllegalStateException("not connected: " + view);
             }
         }

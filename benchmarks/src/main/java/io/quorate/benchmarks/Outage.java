@@ -1,50 +1,54 @@
 package io.quorate.benchmarks;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** A way in which a service fails for about ten minutes. A healthy call takes 5 ms and succeeds. */
-enum Outage {
-    DOWN("is down"),
-    HANGS("hangs until a timeout of 10 s"),
-    SLOW("takes 5 s"),
-    MOSTLY_FAILS("fails 80 % of the calls"),
-    FLAPS("is down for 37 s of each 74 s"),
-    ONE_INSTANCE("fails for one instance"),
-    /** Below the threshold, so no breaker should open. */
-    NOISE("fails 20 % of the calls");
+/**
+ * Some instances, and the way in which their service fails.
+ *
+ * @param pause the time between two calls of an instance
+ * @param seconds the length of the outage
+ */
+record Outage(String description, int instances, Duration pause, int seconds, Service service) {
 
-    private static final Duration QUICK = Duration.ofMillis(5);
+    private static final Duration BUSY = Duration.ofMillis(200);
 
-    /** No multiple of any wait, which would let a probe meet each recovery. */
-    private static final long FLAP_NANOS = Duration.ofSeconds(37).toNanos();
+    static final List<Outage> ALL = List.of(
+            new Outage("is down for 10 minutes", 20, BUSY, 600, Outage::down),
+            new Outage("is down for 10 minutes", 3, BUSY, 600, Outage::down),
+            new Outage("is down for 10 minutes", 20, Duration.ofSeconds(30), 600, Outage::down),
+            new Outage(
+                    "hangs for 10 minutes; calls time out after 10 s", 20, BUSY, 600, (i, time, r) -> Answer.TIMEOUT),
+            new Outage("is down for 2 s", 20, BUSY, 2, Outage::down),
+            new Outage("is down for 15 s", 20, BUSY, 15, Outage::down),
+            new Outage("is down for 68 s", 3, Duration.ofSeconds(2), 68, Outage::down),
+            new Outage("fails 20 % of the calls", 20, BUSY, 600, (i, time, r) -> Answer.of(r.nextInt(5) == 0)),
+            new Outage("is down for 37 s of each 74 s", 20, BUSY, 600, (i, time, r) -> Answer.of(time % 74 < 37)),
+            new Outage("is cut off from two instances", 3, BUSY, 600, (i, time, r) -> Answer.of(i < 2)),
+            new Outage("is cut off from a zone of 10", 20, BUSY, 600, (i, time, r) -> Answer.of(i < 10)),
+            new Outage(
+                    "is down for 3 minutes, and a zone of 10 stays cut off",
+                    20,
+                    BUSY,
+                    600,
+                    (i, time, r) -> Answer.of(i < 10 || time < 180)));
 
-    /**
-     * The answer of the service to one call.
-     *
-     * @param isDead whether a perfect breaker would reject it
-     */
-    record Answer(boolean isDead, boolean fails, Duration time) {
-        static final Answer HEALTHY = new Answer(false, false, QUICK);
-        static final Answer REFUSED = new Answer(true, true, QUICK);
+    /** Answers a call that begins some seconds after the start of the outage. */
+    interface Service {
+        Answer answer(int instance, double seconds, RandomGenerator random);
     }
 
-    final String description;
+    record Answer(boolean fails, Duration time) {
+        static final Answer TIMEOUT = new Answer(true, Duration.ofSeconds(10));
 
-    Outage(String description) {
-        this.description = description;
+        static Answer of(boolean fails) {
+            return new Answer(fails, Duration.ofMillis(5));
+        }
     }
 
-    /** Answers a call that begins the given time before the end of the outage. */
-    Answer answer(int instance, long remainingNanos, RandomGenerator random) {
-        return switch (this) {
-            case DOWN -> Answer.REFUSED;
-            case HANGS -> new Answer(true, true, Duration.ofSeconds(10));
-            case SLOW -> new Answer(true, false, Duration.ofSeconds(5));
-            case MOSTLY_FAILS -> new Answer(true, random.nextInt(100) < 80, QUICK);
-            case FLAPS -> remainingNanos / FLAP_NANOS % 2 == 0 ? Answer.REFUSED : Answer.HEALTHY;
-            case ONE_INSTANCE -> instance == 0 ? Answer.REFUSED : Answer.HEALTHY;
-            case NOISE -> new Answer(false, random.nextInt(100) < 20, QUICK);
-        };
+    @SuppressWarnings("UnusedVariable") // The signature is that of a service.
+    private static Answer down(int instance, double seconds, RandomGenerator random) {
+        return Answer.of(true);
     }
 }

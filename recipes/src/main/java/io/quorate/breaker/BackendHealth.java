@@ -5,7 +5,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.CommitFailedException;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
-import io.quorate.breaker.CircuitBreaker.CallCounts;
+import io.quorate.breaker.Circuit.Outcome;
 import io.quorate.recipe.Failures;
 import io.quorate.spi.BackendView;
 import java.util.Optional;
@@ -15,13 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Judges the health of a backend. Pure. */
 final class BackendHealth {
-
-    /** A conclusion from the end of an operation. */
-    enum Sign {
-        ANSWERED,
-        FAILED,
-        NOTHING
-    }
 
     private BackendHealth() {}
 
@@ -48,28 +41,17 @@ final class BackendHealth {
         return takesPart && member.connections().orElse(0) <= options.maximumConnections();
     }
 
-    /** Returns the reason why the operations of a window are unhealthy, or empty if they are healthy. */
-    static Optional<String> problem(CallCounts counts, GuardedBackendOptions options) {
-        long bad = counts.failures() + counts.slow();
-        if (counts.calls() < options.minimumNumberOfCalls()
-                || 100.0 * bad < options.failureRateThreshold() * counts.calls()) {
-            return Optional.empty();
-        }
-        return Optional.of("of " + counts.calls() + " operations " + counts.failures() + " failed and " + counts.slow()
-                + " were slow");
-    }
-
-    /** Returns the conclusion from the end of an operation. */
-    static Sign sign(@Nullable Throwable failure) {
+    /** Returns how the end of an operation counts. */
+    static Outcome outcome(@Nullable Throwable failure) {
         Throwable cause = failure == null ? null : Failures.cause(failure);
         if (cause == null || cause instanceof CommitFailedException || cause instanceof AccessDeniedException) {
-            return Sign.ANSWERED;
+            return Outcome.SUCCESS;
         }
         if (cause instanceof BackendUnavailableException || cause instanceof OutcomeUnknownException) {
-            return Sign.FAILED;
+            return Outcome.FAILURE;
         }
         // Otherwise the session had ended or the caller gave up. The backend caused neither.
-        return cause instanceof QuorateException || isCancelled(cause) ? Sign.NOTHING : Sign.FAILED;
+        return cause instanceof QuorateException || isCancelled(cause) ? Outcome.IGNORED : Outcome.FAILURE;
     }
 
     private static boolean isCancelled(Throwable cause) {

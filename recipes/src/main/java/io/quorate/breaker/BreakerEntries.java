@@ -1,71 +1,56 @@
 package io.quorate.breaker;
 
-import static java.util.Objects.requireNonNull;
-
 import io.quorate.Entry;
 import io.quorate.Key;
-import io.quorate.Op;
 import io.quorate.SessionId;
-import io.quorate.breaker.CircuitBreaker.CallCounts;
 import io.quorate.internal.Durations;
-import io.quorate.internal.OwnerNames;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.WatchBatch;
-import java.util.ArrayList;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a breaker in the backend, as of one revision. Guarded by the breakers' lock.
+ * The entries of a breaker in the backend, as of one revision. Not thread-safe.
  *
  * <pre>
- *   {root}/state              the {@link SharedState}, persistent
- *   {root}/windows/{session}  the {@link PublishedWindow} of an instance, owned by its session
- *   {root}/permits/{slot}     the {@linkplain Permits permit} for probes, owned by the session of its instance
+ *   {root}/override                      a {@link StoredOverride}, persistent
+ *   {root}/instances/{session}-{number}  the {@link Report} of an instance, owned by its session
  * </pre>
  */
 final class BreakerEntries {
 
+    /**
+     * The report of an instance.
+     *
+     * @param failingSinceNanos when this client first saw the present series of its bad calls
+     */
+    record Peer(Key key, Report report, long failingSinceNanos) {}
+
     private final Key root;
-    private final Key stateKey;
-    private final Key windowsKey;
-    private final Key permitsKey;
-    private final Map<Key, StoredWindow> windows = new HashMap<>();
-    private final Map<String, Entry> permits = new HashMap<>();
+    private final Key instancesKey;
+    private final Map<Key, Peer> peers = new TreeMap<>(Comparator.comparing(Key::name));
 
-    private @Nullable Entry state;
-    private @Nullable SharedState sharedState = SharedState.INITIAL;
-    private long revision;
-    private boolean isStateFromBeforeWatch;
+    /** The keys of all reports, including those that this version cannot read. */
+    private final Set<Key> reportKeys = new HashSet<>();
 
-    // The times on the ticker at which this client saw changes.
+    private @Nullable Entry overrideEntry;
+    private @Nullable StoredOverride override;
+    private long overrideEndsNanos;
     private long changedNanos;
-    private long stateSeenNanos;
-    private long overrideSeenNanos;
-
-    /** A window, its entry, and the part of its owner name that survives a restart. */
-    private record StoredWindow(PublishedWindow window, Entry entry, String name) {
-
-        StoredWindow(PublishedWindow window, Entry entry) {
-            this(window, entry, OwnerNames.withoutHostAndProcess(window.instance()));
-        }
-    }
+    private long recoveries;
 
     BreakerEntries(Key root) {
         this.root = root;
-        this.stateKey = stateKey(root);
-        this.windowsKey = root.child("windows");
-        this.permitsKey = root.child("permits");
+        this.instancesKey = root.child("instances");
     }
 
     /**
@@ -76,260 +61,127 @@ final class BreakerEntries {
     static Key rootOf(String name) {
         Key root = RecipeKeys.of(CircuitBreaker.ROOT, name);
         // Fails now if the name leaves no room for the longest key.
-        new BreakerEntries(root).windowKey(new SessionId(-1).toString());
+        reportKey(root, new SessionId(-1), Integer.MAX_VALUE);
         return root;
     }
 
-    static Key stateKey(Key root) {
-        return root.child("state");
+    static Key overrideKey(Key root) {
+        return root.child("override");
     }
 
-    Key root() {
-        return root;
+    static Key reportKey(Key root, SessionId session, int number) {
+        return root.child("instances").child(session + "-" + number);
     }
 
-    /** Returns the keys that remain when all entries are gone, children first. */
-    List<Key> parentKeys() {
-        return List.of(windowsKey, permitsKey, root);
-    }
-
-    Key windowKey(String instance) {
-        return windowsKey.child(instance);
-    }
-
-    Key permitKey(int slot) {
-        return permitsKey.child(Integer.toString(slot));
-    }
-
-    /** Applies a batch of the watch on the root. */
-    void apply(WatchBatch batch, long now) {
-        revision = batch.revision();
+    /** Applies a batch of the watch on the root, at a time of the ticker and of the wall clock. */
+    void apply(WatchBatch batch, long now, long wallMillis) {
         changedNanos = now;
         if (batch.initial()) {
             // An earlier watch may have ended, and entries may have gone since.
             Set<Key> present =
                     batch.changes().stream().map(WatchBatch.Change::key).collect(Collectors.toSet());
-            if (!present.contains(stateKey)) {
-                removed(stateKey);
+            peers.keySet().retainAll(present);
+            reportKeys.retainAll(present);
+            if (!present.contains(overrideKey(root))) {
+                setOverride(null, now, 0);
             }
-            windows.keySet().retainAll(present);
-            permits.clear();
         }
         for (WatchBatch.Change change : batch.changes()) {
-            if (change instanceof WatchBatch.Change.Put put) {
-                put(put.entry(), now);
-                if (put.key().equals(stateKey)) {
-                    isStateFromBeforeWatch = batch.initial();
+            Entry entry = change instanceof WatchBatch.Change.Put put ? put.entry() : null;
+            if (change.key().equals(overrideKey(root))) {
+                // Only an override from before the watch needs the wall clock.
+                setOverride(entry, now, batch.initial() || batch.gap() ? wallMillis : 0);
+            } else if (change.key().isChildOf(instancesKey)) {
+                if (entry == null) {
+                    reportKeys.remove(change.key());
+                } else {
+                    reportKeys.add(change.key());
                 }
-            } else {
-                removed(change.key());
+                setReport(change.key(), entry == null ? Optional.empty() : Report.decode(entry.value()), now);
             }
         }
     }
 
-    private void put(Entry entry, long now) {
-        Key key = entry.key();
-        if (key.equals(stateKey)) {
-            putState(entry, now);
-        } else if (key.isChildOf(windowsKey)) {
-            PublishedWindow.decode(entry.value())
-                    .ifPresentOrElse(
-                            window -> windows.put(key, new StoredWindow(window, entry)), () -> windows.remove(key));
-        } else if (key.isChildOf(permitsKey)) {
-            permits.put(key.name(), entry);
-        }
-    }
-
-    private void putState(Entry entry, long now) {
-        SharedState before = stateCreateRevision() == entry.createRevision() ? sharedState : null;
-        SharedState after = decoded(entry);
-        state = entry;
-        sharedState = after;
-        if (after == null) {
+    private void setOverride(@Nullable Entry entry, long now, long wallMillis) {
+        if (entry != null && overrideEntry != null && entry.modRevision() == overrideEntry.modRevision()) {
             return;
         }
-        if (before == null || !before.circuitState().equals(after.circuitState())) {
-            stateSeenNanos = now;
-        }
-        if (before == null || before.overrides() != after.overrides()) {
-            overrideSeenNanos = now;
-        }
-    }
-
-    private static @Nullable SharedState decoded(Entry entry) {
-        try {
-            return SharedState.decode(entry.value());
-        } catch (IllegalArgumentException e) {
-            return null;
+        overrideEntry = entry;
+        override = entry == null ? null : StoredOverride.decode(entry.value()).orElse(null);
+        if (override != null) {
+            Duration left = override.override().timeToLive().minusMillis(Math.max(0, wallMillis - override.atMillis()));
+            overrideEndsNanos =
+                    now + (left.isNegative() ? 0 : Durations.capped(left).toNanos());
         }
     }
 
-    private void removed(Key key) {
-        if (key.equals(stateKey)) {
-            state = null;
-            sharedState = SharedState.INITIAL;
-        }
-        windows.remove(key);
-        if (key.isChildOf(permitsKey)) {
-            permits.remove(key.name());
-        }
+    private void setReport(Key key, Optional<Report> report, long now) {
+        Peer before = peers.remove(key);
+        boolean wasFailing = before != null && before.report().isFailing();
+        long since = before != null && wasFailing ? before.failingSinceNanos() : now;
+        report.ifPresent(present -> {
+            peers.put(key, new Peer(key, present, since));
+            recoveries += wasFailing && !present.isFailing() ? 1 : 0;
+        });
     }
 
-    /** Returns the shared state, or null if this version does not understand it. */
+    /** Returns the reports of all instances, in the order of their keys. */
+    Collection<Peer> peers() {
+        return peers.values();
+    }
+
     @Nullable
-    SharedState sharedState() {
-        return sharedState;
+    Report report(Key key) {
+        Peer peer = peers.get(key);
+        return peer == null ? null : peer.report();
     }
 
-    /** Returns the operation that writes a state, on the condition that the present one has not changed. */
-    Op write(SharedState next) {
-        return state == null
-                ? new Op.Create(stateKey, next.encode(), Op.Lifetime.PERSISTENT)
-                : new Op.Update(stateKey, next.encode(), state.modRevision());
+    /** Returns whether a report exists, even an unreadable one. */
+    boolean hasReport(Key key) {
+        return reportKeys.contains(key);
     }
 
-    /** Returns the revision that created the state; 0 if it does not exist. */
-    long stateCreateRevision() {
-        return state == null ? 0 : state.createRevision();
+    /** Returns how often this client has seen a failing instance succeed again. */
+    long recoveries() {
+        return recoveries;
     }
 
-    /** Returns whether the breaker is not closed, and the instances that saw the service fail have stopped calling. */
-    boolean isAbandoned() {
-        if (sharedState == null || sharedState.override() != null || !windows.isEmpty()) {
-            return false;
-        }
-        // An open state without permits may be very new, unless it is older than the watch.
-        boolean isOld = permits.isEmpty() && isStateFromBeforeWatch;
-        return sharedState.circuitState().isHalfOpen()
-                || (sharedState.circuitState().isOpen() && isOld);
-    }
-
-    long changedNanos() {
-        return changedNanos;
-    }
-
-    long stateSeenNanos() {
-        return stateSeenNanos;
-    }
-
-    /** Counts the time before the watch began, if its first batch has just brought an unknown override. */
-    void backdateOverride(long now, long wallMillis) {
-        if (sharedState != null && overrideSeenNanos == now) {
-            overrideSeenNanos -= sharedState.overrideAge(wallMillis).toNanos();
-        }
+    /** Returns the stored override, even if it has ended. */
+    CircuitBreaker.@Nullable ManualOverride override() {
+        return override == null ? null : override.override();
     }
 
     long overrideEndsNanos() {
-        CircuitBreaker.ManualOverride override = sharedState == null ? null : sharedState.override();
-        return override == null
-                ? Long.MAX_VALUE
-                : overrideSeenNanos + Durations.capped(override.timeToLive()).toNanos();
+        return overrideEndsNanos;
     }
 
-    /** Returns the entry of the shared state, or null if there is none. */
+    /** Returns the entry of an override that has ended, or null. */
     @Nullable
-    Entry state() {
-        return state;
+    Entry endedOverride(long now) {
+        return override != null && now - overrideEndsNanos >= 0 ? overrideEntry : null;
     }
 
-    long revision() {
-        return revision;
+    /** Returns whether only the {@link #parentKeys()} have been left for some time. */
+    boolean isUnusedFor(Duration time, long now) {
+        return reportKeys.isEmpty() && overrideEntry == null && now - changedNanos >= time.toNanos();
     }
 
-    /** Returns the window of an instance, or null if it has not published one. */
-    @Nullable
-    PublishedWindow window(Key key) {
-        StoredWindow stored = windows.get(key);
-        return stored == null ? null : stored.window();
+    /** Returns the keys that remain when all entries are gone, children first. */
+    List<Key> parentKeys() {
+        return List.of(instancesKey, root);
     }
 
-    /**
-     * Returns the calls that each active instance has published in an epoch.
-     *
-     * <p>The window of a killed process stays until its session ends, and must not vote beside the window of the
-     * restarted process. Live instances may share a name, too. So each new window suspends one older vote of its name,
-     * until the next write of that vote shows that its instance lives.
-     *
-     * @param isVote whether calls are a vote for opening the breaker
-     */
-    List<RecentCalls> callsOfActiveInstances(long epoch, Predicate<RecentCalls> isVote) {
-        Map<String, NavigableSet<Long>> successors = new HashMap<>();
-        List<StoredWindow> oldestFirst = new ArrayList<>(windows.values());
-        oldestFirst.sort(Comparator.comparingLong(stored -> stored.entry().modRevision()));
-        for (StoredWindow stored : oldestFirst) {
-            successors
-                    .computeIfAbsent(stored.name(), first -> new TreeSet<>())
-                    .add(stored.entry().createRevision());
-        }
-        List<RecentCalls> all = new ArrayList<>();
-        for (StoredWindow stored : oldestFirst) {
-            RecentCalls calls = stored.window().callsIn(epoch);
-            NavigableSet<Long> newer = requireNonNull(successors.get(stored.name()))
-                    .tailSet(stored.entry().modRevision(), false);
-            if (isVote.test(calls) && !newer.isEmpty()) {
-                newer.pollFirst();
-            } else if (stored.window().pause() != CallPace.INACTIVE) {
-                all.add(calls);
-            }
-        }
-        return all;
-    }
-
-    boolean anyWindow(Predicate<RecentCalls> condition) {
-        return windows.values().stream()
-                .anyMatch(stored -> condition.test(stored.window().calls()));
-    }
-
-    /** Returns the shortest pause among the other instances that have no permit, or {@link CallPace#INACTIVE}. */
-    int shortestPauseWithoutPermit(Key own) {
-        int shortest = CallPace.INACTIVE;
-        for (StoredWindow stored : windows.values()) {
-            Entry entry = stored.entry();
-            if (stored.window().pause() < shortest
-                    && !entry.key().equals(own)
-                    && permits.values().stream().noneMatch(permit -> Objects.equals(permit.owner(), entry.owner()))) {
-                shortest = stored.window().pause();
-            }
-        }
-        return shortest;
-    }
-
-    /** Returns whether a window has bad calls, and one with the same owner name was created after its last write. */
-    boolean seemsReplaced(Key key) {
-        StoredWindow own = requireNonNull(windows.get(key));
-        CallCounts counts = own.window().calls().counts();
-        return (counts.failures() > 0 || counts.slow() > 0)
-                && windows.values().stream()
-                        .anyMatch(other -> other.name().equals(own.name())
-                                && other.entry().createRevision() > own.entry().modRevision());
-    }
-
-    /** Returns whether the breaker has neither a state nor calls. */
-    boolean isEmpty() {
-        return state == null && windows.isEmpty();
-    }
-
-    /** Returns what users see; empty if there is nothing, or if this version does not understand the shared state. */
-    Optional<BreakerSnapshot> snapshot() {
-        SharedState shared = sharedState;
-        if (shared == null || isEmpty()) {
-            return Optional.empty();
-        }
-        List<BreakerSnapshot.Window> all = windows.entrySet().stream()
-                .sorted(Comparator.comparing(entry -> entry.getKey().name()))
-                .map(entry -> entry.getValue().window().view())
-                .toList();
-        return Optional.of(new BreakerSnapshot(
-                shared.circuitState().state(),
-                shared.circuitState().epoch(),
-                Optional.ofNullable(shared.override()),
-                shared.overrideEndsAt(),
-                all));
-    }
-
-    /** Returns the permit of a slot, or null if the slot is free. */
-    @Nullable
-    Entry permit(int slot) {
-        return permits.get(Integer.toString(slot));
+    BreakerSnapshot snapshot() {
+        Optional<StoredOverride> stored = Optional.ofNullable(override);
+        return new BreakerSnapshot(
+                stored.map(StoredOverride::override),
+                stored.map(StoredOverride::endsAt),
+                peers().stream()
+                        .map(Peer::report)
+                        .map(report -> new BreakerSnapshot.Instance(
+                                report.instance(),
+                                report.state(),
+                                report.calls().counts()))
+                        .toList());
     }
 }

@@ -12,10 +12,9 @@ public sealed interface BreakerEvent extends QuorateListener.Event {
     /**
      * A circuit breaker has another state, as this instance sees it.
      *
-     * @param epoch the number of the new state
      * @param reason why it changed, for people
      */
-    record Changed(String family, CircuitBreaker.State from, CircuitBreaker.State to, long epoch, String reason)
+    record Changed(String family, CircuitBreaker.State from, CircuitBreaker.State to, String reason)
             implements BreakerEvent {
         @Override
         public String toString() {
@@ -29,7 +28,7 @@ public sealed interface BreakerEvent extends QuorateListener.Event {
      *
      * @param succeeded calls that succeeded
      * @param failed calls that failed
-     * @param slow calls that took too long; each of them also succeeds or fails, perhaps in a later event
+     * @param slow calls that took too long; each of them has also succeeded or failed
      * @param rejected calls that were not permitted
      */
     record Calls(String family, long succeeded, long failed, long slow, long rejected) implements BreakerEvent {

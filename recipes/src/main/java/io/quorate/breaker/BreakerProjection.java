@@ -6,11 +6,10 @@ import io.quorate.spi.WatchBatch;
 import java.util.List;
 import java.util.Optional;
 
-/** Computes what users see of a circuit breaker. That is nothing if this version does not understand its state. */
+/** Computes what users see of a circuit breaker. */
 final class BreakerProjection implements Projection<BreakerSnapshot> {
 
-    private static final BreakerSnapshot NOTHING =
-            new BreakerSnapshot(CircuitBreaker.State.CLOSED, 0, Optional.empty(), Optional.empty(), List.of());
+    private static final BreakerSnapshot NOTHING = new BreakerSnapshot(Optional.empty(), Optional.empty(), List.of());
 
     private final Key root;
     private BreakerEntries entries;
@@ -31,7 +30,7 @@ final class BreakerProjection implements Projection<BreakerSnapshot> {
         if (batch.initial()) {
             entries = new BreakerEntries(root);
         }
-        entries.apply(batch, 0);
-        return entries.snapshot().orElse(NOTHING);
+        entries.apply(batch, 0, 0);
+        return entries.snapshot();
     }
 }

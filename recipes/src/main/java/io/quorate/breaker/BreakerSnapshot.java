@@ -9,25 +9,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of a circuit breaker that its instances share, at one moment and for display.
+ * What the instances of a circuit breaker have published, at one moment and for display.
  *
- * @param state the shared state. An instance that fails alone may have opened for itself
- * @param epoch the number of the shared state, which rises by one with each change
  * @param override the stored override. An expired one stays until an instance removes it, see {@link #overrideAt}
  * @param overrideEndsAt when the override expires, by the clock of the client that has set it
- * @param windows the calls of each instance that made some. While the breaker is open, these are the calls that opened
- *     it
+ * @param instances the instances that had a call in the last five minutes
  */
 public record BreakerSnapshot(
-        CircuitBreaker.State state,
-        long epoch,
-        Optional<ManualOverride> override,
-        Optional<Instant> overrideEndsAt,
-        List<Window> windows) {
+        Optional<ManualOverride> override, Optional<Instant> overrideEndsAt, List<Instance> instances) {
 
     /** Copies the list. */
     public BreakerSnapshot {
-        windows = List.copyOf(windows);
+        instances = List.copyOf(instances);
     }
 
     /** Returns the override, unless it has expired at the given time. */
@@ -35,28 +28,26 @@ public record BreakerSnapshot(
         return overrideEndsAt.filter(now::isBefore).flatMap(end -> override);
     }
 
-    /** Returns the names of the instances that reject calls although the shared state is closed. */
-    public List<String> openAlone() {
-        return windows.stream()
-                .filter(window ->
-                        state == CircuitBreaker.State.CLOSED && window.epoch() == epoch && window.isOpenAlone())
-                .map(Window::instance)
+    /** Returns the names of the instances whose breaker is open or half-open. */
+    public List<String> openInstances() {
+        return instances.stream()
+                .filter(instance -> instance.state() != CircuitBreaker.State.CLOSED)
+                .map(Instance::name)
                 .toList();
     }
 
     /**
-     * The calls of one instance within its sliding window. Instances publish them once a second.
+     * The breaker of one instance. It publishes its calls once a second.
      *
-     * @param instance the owner name of the client
-     * @param epoch the epoch in which the calls were made
-     * @param calls their numbers
-     * @param isOpenAlone whether the instance was open or half-open for itself
+     * @param name the owner name of the client
+     * @param state its state, apart from an override
+     * @param calls the calls within its sliding window, or those that opened it
      */
-    public record Window(String instance, long epoch, CallCounts calls, boolean isOpenAlone) {
+    public record Instance(String name, CircuitBreaker.State state, CallCounts calls) {
 
         /** Escapes foreign text in the name. */
-        public Window {
-            instance = printable(instance);
+        public Instance {
+            name = printable(name);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.breaker;
 
-/** Names the states of breakers, and who decided them, in messages. */
+/** Names the states of breakers in messages. */
 final class BreakerText {
 
     private BreakerText() {}
@@ -10,14 +10,6 @@ final class BreakerText {
             case CLOSED -> "closed";
             case OPEN -> "open";
             case HALF_OPEN -> "half-open";
-        };
-    }
-
-    static String of(CircuitBreaker.Authority authority) {
-        return switch (authority) {
-            case CLUSTER -> "shared by all instances";
-            case INSTANCE -> "decided by this instance";
-            case DETACHED -> "decided by this instance without the shared state";
         };
     }
 }

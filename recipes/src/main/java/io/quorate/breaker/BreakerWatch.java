@@ -3,10 +3,12 @@ package io.quorate.breaker;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
+import io.quorate.TimeoutExceededException;
 import io.quorate.internal.EscapingLogger;
-import io.quorate.internal.StripedRandom;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.SessionLoop;
 import io.quorate.recipe.Timer;
@@ -16,11 +18,14 @@ import io.quorate.spi.Ticker;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -30,54 +35,57 @@ import org.slf4j.Logger;
  * Keeps the entries of all circuit breakers in memory, through one watch for the whole client. So names cost no
  * watches, and a new or idle breaker knows the shared state at its next call.
  *
- * <p>It owns the breakers' lock, which guards this class and the state of all breakers of the client.
+ * <p>Its lock guards this class and the {@link Sharing} of all breakers of the client.
  */
 final class BreakerWatch {
 
     private static final Logger log = EscapingLogger.of(BreakerWatch.class);
 
+    /** The interval at which an active instance publishes and reports its calls. */
+    static final Duration TICK = Duration.ofSeconds(1);
+
     private static final int TICKS_PER_CLEANUP = 30;
 
-    /** Receives the events of the watch, under the lock. */
-    interface Listener {
+    /** A client that opens lazily must start soon even if the backend is down. */
+    private static final Duration WAIT_WITHOUT_CONNECTION = Duration.ofSeconds(1);
 
-        /** Called when the entries of one breaker have changed. */
-        void onEntries(Key root);
+    /** The most reports of one client, so that many names cannot exhaust the limits that its locks depend on. */
+    private static final int MAX_REPORTS = 200;
 
-        /** Called when the session has changed, or whether the entries are current. */
-        void onConnection();
-
-        /** Called twice a minute. */
-        void onCleanup(long now);
-    }
+    /** From this number of reports on, a client publishes only the calls to services that fail for some instance. */
+    private static final int MAX_HEALTHY_REPORTS = 100;
 
     private final RecipeContext context;
-    private final Listener listener;
     private final Ticker ticker;
     private final CallbackLock lock = new CallbackLock();
     private final SessionLoop sessions;
     private final Map<Key, BreakerEntries> byRoot = new LinkedHashMap<>();
 
-    /** Keeps the breakers from the garbage collector that own entries, which no other object would remove. */
-    private final Set<StateSync> owners = new HashSet<>();
+    /** A breaker with a report stays reachable through its timer. */
+    private final Map<Key, List<WeakReference<Sharing>>> breakers = new LinkedHashMap<>();
 
-    private final EntryQuota quota = new EntryQuota();
+    private final Set<Key> reports = new HashSet<>();
     private final CommitQueue commits = new CommitQueue();
     private final EntryCleanup cleanup = new EntryCleanup(this);
     private final CompletableFuture<Void> firstBatch = new CompletableFuture<>();
 
+    /** Whether a caller has waited in vain for the first entries, or has taken a future for them. */
+    private volatile boolean hasWaited;
+
+    private volatile boolean isCurrent;
+    private Runnable onCleanup = () -> {};
     private @Nullable Session session;
     private @Nullable Watch watch;
     private Subscription states = () -> {};
     private Timer timer;
     private long ticks;
-    private long revision;
-    private boolean isCurrent;
+    private int numbers;
+    private boolean isStarted;
     private boolean hasWarned;
+    private boolean hasReachedLimit;
 
-    BreakerWatch(RecipeContext context, Listener listener) {
+    private BreakerWatch(RecipeContext context) {
         this.context = context;
-        this.listener = listener;
         // The breakers keep their source of time when one session follows another.
         Session open = context.openSession();
         this.ticker = open == null ? context.ticker() : open.ticker();
@@ -85,12 +93,70 @@ final class BreakerWatch {
         this.sessions = new SessionLoop(context, lock::run, this::attach, failure -> tickLater());
     }
 
-    // ---------------------------------------------------------------- sessions
-
-    /** Connects. Called once. */
-    void start() {
-        sessions.connect();
+    static BreakerWatch of(RecipeHost host) {
+        return host.context().shared(BreakerWatch.class, BreakerWatch::new);
     }
+
+    /** Lets a breaker follow its entries and the connection. Starts the watch, unless it runs. */
+    void add(Sharing breaker) {
+        start();
+        lock.run(() -> {
+            breakers.computeIfAbsent(breaker.root(), first -> new ArrayList<>()).add(new WeakReference<>(breaker));
+            breaker.step();
+        });
+    }
+
+    /** Sets an action that runs twice a minute, under the lock. */
+    void onCleanup(Runnable action) {
+        lock.run(() -> onCleanup = action);
+    }
+
+    /** Starts the watch, unless it runs. The future completes on the event loop when the first entries are there. */
+    CompletableFuture<Void> connect() {
+        start();
+        hasWaited = true;
+        return firstBatch;
+    }
+
+    private void start() {
+        // A task that finishes while the client is closing can still get its breaker, but cannot start one.
+        context.ensureNotClosing();
+        lock.run(() -> {
+            if (!isStarted) {
+                isStarted = true;
+                context.onClose(this::onClientClosing);
+                sessions.connect();
+            }
+        });
+    }
+
+    /** Lets even the first call of a process obey the shared state. */
+    void awaitFirstEntries() {
+        if (hasWaited || firstBatch.isDone() || !context.mayBlock()) {
+            return;
+        }
+        Session session = context.openSession();
+        boolean isConnected = session != null && session.state() == SessionState.CONNECTED;
+        Duration timeout = isConnected ? context.operationTimeout() : WAIT_WITHOUT_CONNECTION;
+        try {
+            context.await(
+                    timeout,
+                    firstBatch::copy,
+                    () -> new TimeoutExceededException("reading their states", timeout, "no answer"));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (QuorateException e) {
+            hasWaited = true;
+            log.warn("The circuit breakers decide alone until the backend answers: {}", e.getMessage());
+        }
+    }
+
+    private CompletableFuture<Void> onClientClosing() {
+        firstBatch.completeExceptionally(new SessionClosedException("this client is closed; open another"));
+        return CompletableFuture.completedFuture(null);
+    }
+
+    // ---------------------------------------------------------------- sessions
 
     private void attach(Session next) {
         if (session != null) {
@@ -98,7 +164,8 @@ final class BreakerWatch {
         }
         sessions.succeeded();
         use(next);
-        ticks = ownShare(TICKS_PER_CLEANUP, 0);
+        // The clients do not all clean up at once.
+        ticks = Math.floorMod(next.id().value(), TICKS_PER_CLEANUP);
         states = next.onState(state -> lock.run(() -> onState(next, state)));
         if (next.state().isTerminal()) {
             onState(next, next.state());
@@ -122,7 +189,7 @@ final class BreakerWatch {
         } else if (state == SessionState.SUSPENDED) {
             // A batch follows the reconnection, even if nothing has changed.
             isCurrent = false;
-            listener.onConnection();
+            stepAll();
         }
     }
 
@@ -130,16 +197,15 @@ final class BreakerWatch {
         session = next;
         watch = null;
         isCurrent = false;
-        quota.forgetWindows();
-        owners.clear();
+        reports.clear();
         timer.cancel();
         timer = newTimer();
-        listener.onConnection();
+        stepAll();
     }
 
     private void tickLater() {
         if (!context.isClosed()) {
-            timer.set(Circuit.TICK, this::tick);
+            timer.set(TICK, this::tick);
         }
     }
 
@@ -152,8 +218,10 @@ final class BreakerWatch {
             sessions.connect();
         }
         if (++ticks % TICKS_PER_CLEANUP == 0) {
-            listener.onCleanup(nanos());
-            cleanup.begin(byRoot.keySet());
+            onCleanup.run();
+            breakers.values().forEach(named -> named.removeIf(reference -> reference.refersTo(null)));
+            breakers.values().removeIf(List::isEmpty);
+            cleanup.begin(byRoot.values());
         }
     }
 
@@ -191,7 +259,7 @@ final class BreakerWatch {
         }
         if (isCurrent) {
             isCurrent = false;
-            listener.onConnection();
+            stepAll();
         }
     }
 
@@ -208,34 +276,56 @@ final class BreakerWatch {
                     .ifPresent(root -> changes.computeIfAbsent(root, first -> new ArrayList<>())
                             .add(change));
         }
-        revision = batch.revision();
-        changes.forEach((root, own) -> apply(root, new WatchBatch(revision, batch.initial(), batch.gap(), own)));
+        changes.forEach(
+                (root, own) -> apply(root, new WatchBatch(batch.revision(), batch.initial(), batch.gap(), own)));
         hasWarned = false;
         boolean wasCurrent = isCurrent;
         isCurrent = source.state() == SessionState.CONNECTED;
         if (isCurrent == wasCurrent) {
-            changes.keySet().forEach(listener::onEntries);
+            changes.keySet().forEach(this::step);
         } else {
-            listener.onConnection();
+            stepAll();
         }
     }
 
     private void apply(Key root, WatchBatch batch) {
-        BreakerEntries entries = byRoot.computeIfAbsent(root, BreakerEntries::new);
-        boolean wasUnderstood = entries.sharedState() != null;
-        long now = nanos();
-        entries.apply(batch, now);
-        if (batch.initial()) {
-            entries.backdateOverride(now, wallMillis());
-        }
-        SharedState shared = entries.sharedState();
-        if (shared == null && wasUnderstood) {
-            log.warn("The circuit breaker at {} decides alone: this version does not understand its state", root);
-        }
-        quota.setOpen(root, shared != null && !shared.circuitState().isClosed());
+        byRoot.computeIfAbsent(root, BreakerEntries::new).apply(batch, nanos(), ticker.wallMillis());
         if (batch.changes().isEmpty() || batch.changes().contains(new WatchBatch.Change.Removed(root))) {
             byRoot.remove(root);
         }
+    }
+
+    private void stepAll() {
+        List.copyOf(breakers.keySet()).forEach(this::step);
+    }
+
+    private void step(Key root) {
+        breakers.getOrDefault(root, List.of()).stream()
+                .map(WeakReference::get)
+                .filter(Objects::nonNull)
+                .forEach(Sharing::step);
+    }
+
+    // ---------------------------------------------------------------- reports
+
+    /** Returns a number for the key of a report, because a client may have several breakers of one name. */
+    int nextNumber() {
+        return lock.call(() -> ++numbers);
+    }
+
+    /** Returns whether this client may create a report, and counts it if so. */
+    boolean reserve(Key report, boolean isUrgent) {
+        if (reports.size() < (isUrgent ? MAX_REPORTS : MAX_HEALTHY_REPORTS)) {
+            reports.add(report);
+        } else if (isUrgent && !reports.contains(report) && !hasReachedLimit) {
+            hasReachedLimit = true;
+            log.warn("The limit of {} shared circuit breakers is reached; others make their trials alone", MAX_REPORTS);
+        }
+        return reports.contains(report);
+    }
+
+    void release(Key report) {
+        reports.remove(report);
     }
 
     // ---------------------------------------------------------------- queries
@@ -246,28 +336,9 @@ final class BreakerWatch {
         return entries == null ? new BreakerEntries(root) : entries;
     }
 
-    /** Returns the entries of a breaker, or the given empty ones if it has none. */
-    BreakerEntries entriesOr(BreakerEntries none) {
-        return byRoot.getOrDefault(none.root(), none);
-    }
-
-    /** Returns whether some client of the namespace may have reached its {@link EntryQuota#HEALTHY_LIMIT}. */
-    boolean hasManyNames() {
-        return byRoot.size() > EntryQuota.HEALTHY_LIMIT;
-    }
-
-    /** Returns whether the watch follows the backend now. */
+    /** Returns whether the watch follows the backend now. Needs no lock. */
     boolean isCurrent() {
         return isCurrent;
-    }
-
-    /** Returns the revision of the entries; 0 before the first batch. */
-    long revision() {
-        return revision;
-    }
-
-    CompletableFuture<Void> firstBatch() {
-        return firstBatch;
     }
 
     @Nullable
@@ -278,25 +349,6 @@ final class BreakerWatch {
     /** Returns a timer that runs its tasks under the lock, until the session changes. */
     Timer newTimer() {
         return session == null ? new Timer(context, lock::run) : new Timer(session, lock::run);
-    }
-
-    /** Returns a number below the limit that differs between instances, and between salts. */
-    long ownShare(long limit, long salt) {
-        long id = session == null ? 0 : session.id().value();
-        return Math.floorMod(StripedRandom.mixed(id * 0x9E3779B97F4A7C15L + salt), limit);
-    }
-
-    /** Records whether a breaker of this client owns entries. */
-    void setOwner(StateSync breaker, boolean ownsEntries) {
-        if (ownsEntries) {
-            owners.add(breaker);
-        } else {
-            owners.remove(breaker);
-        }
-    }
-
-    EntryQuota quota() {
-        return quota;
     }
 
     CommitQueue commits() {
@@ -315,12 +367,7 @@ final class BreakerWatch {
         return ticker.nanos();
     }
 
-    long wallMillis() {
-        return ticker.wallMillis();
-    }
-
-    /** Returns the time by which calls are timed. */
-    long awakeNanos() {
-        return ticker.awakeNanos();
+    Ticker ticker() {
+        return ticker;
     }
 }

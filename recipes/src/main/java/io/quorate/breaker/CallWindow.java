@@ -1,144 +1,118 @@
 package io.quorate.breaker;
 
 import io.quorate.breaker.CircuitBreaker.CallCounts;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
+import io.quorate.breaker.CircuitBreakerOptions.SlidingWindowType;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The recent calls of one instance. It counts failures among all calls, and slow calls among those that are timed.
+ * The recent calls of a closed circuit: how many failed, and how many were slow.
  *
- * <p>Safe for use by many threads. A call that succeeds in time takes no lock.
+ * <p>A good call takes no lock. The circuit's lock guards each method that does not say otherwise.
  */
 final class CallWindow {
 
-    /** The start of a timed call. */
-    static final class Timing {
+    private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
 
-        final long startNanos;
+    /** Counts the timed calls that began in one second and still run, because a call that hangs reports nothing. */
+    static final class Second {
 
-        private Timing(long startNanos) {
-            this.startNanos = startNanos;
+        private final long endNanos;
+        private final AtomicLong running = new AtomicLong();
+
+        private Second(long endNanos) {
+            this.endNanos = endNanos;
+        }
+
+        /** Called by any thread. */
+        void enter() {
+            running.incrementAndGet();
+        }
+
+        /** Returns false if the window has already counted the call as slow. Called by any thread. */
+        boolean leave() {
+            return running.decrementAndGet() >= 0;
         }
     }
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final boolean isTimeBased;
     private final Tally failures;
     private final Tally slow;
-
-    /** The timed calls that have neither ended nor become slow. */
-    private final Set<Timing> running = ConcurrentHashMap.newKeySet();
-
-    /** The number of all slow calls, including those that the timed ones represent. */
-    private long slowEstimate;
-
+    private final Deque<Second> earlier = new ArrayDeque<>();
+    private volatile Second current;
     private volatile boolean lacksCalls;
 
-    CallWindow(CircuitBreakerOptions options) {
-        this.failures = new Tally(options);
-        this.slow = new Tally(options);
+    CallWindow(CircuitBreakerOptions options, long now) {
+        isTimeBased = options.slidingWindowType() == SlidingWindowType.TIME_BASED;
+        failures = new Tally(options);
+        slow = new Tally(options);
+        current = new Second(now + SECOND_NANOS);
     }
 
-    /** Counts the outcome of a call. */
-    void addOutcome(boolean hasFailed) {
-        if (hasFailed) {
-            run(failures::addBad);
-        } else {
-            failures.addGood();
-        }
+    /** Called by any thread. */
+    boolean isTimeBased() {
+        return isTimeBased;
     }
 
-    /**
-     * Counts the speed of a timed call.
-     *
-     * @param weight the number of calls that it represents
-     */
-    void addSpeed(boolean isSlow, int weight) {
-        if (isSlow) {
-            run(() -> {
-                slow.addBad();
-                slowEstimate += weight;
-            });
-        } else {
+    /** Returns whether the window must {@link #advance} before it counts a call. Called by any thread. */
+    boolean isBehind(long now) {
+        return now - current.endNanos >= 0;
+    }
+
+    /** Called by any thread. */
+    Second currentSecond() {
+        return current;
+    }
+
+    /** Counts a call that succeeded in time. Called by any thread. */
+    void addGood(boolean countsSpeed) {
+        failures.addGood();
+        if (countsSpeed) {
             slow.addGood();
         }
     }
 
-    /** Begins to time a call. */
-    Timing start(long awakeNanos) {
-        Timing timing = new Timing(awakeNanos);
-        running.add(timing);
-        return timing;
+    void addOutcome(boolean hasFailed) {
+        failures.add(hasFailed);
     }
 
-    /** Stops timing a call. Returns false if the window has counted its speed already. */
-    boolean stop(Timing timing) {
-        return running.remove(timing);
+    void addSpeed(boolean isSlow) {
+        slow.add(isSlow);
     }
 
-    /** Counts the calls that are slow and still running, because they may never end. */
-    void addHangingCalls(long awakeNanos, Gate gate) {
-        for (Timing timing : running) {
-            if (awakeNanos - timing.startNanos >= gate.slowNanos() && stop(timing)) {
-                addSpeed(true, gate.timedOneIn());
+    /** Drops the calls that have left a time-based window, and counts those that hang. */
+    void advance(long now, long slowNanos) {
+        if (isBehind(now)) {
+            failures.advance(current.endNanos, now);
+            slow.advance(current.endNanos, now);
+            earlier.addLast(current);
+            current = new Second(now + SECOND_NANOS);
+        }
+        while (!earlier.isEmpty() && now - earlier.getFirst().endNanos >= slowNanos) {
+            for (long hanging = earlier.removeFirst().running.getAndSet(Long.MIN_VALUE / 2); hanging > 0; hanging--) {
+                slow.add(true);
             }
         }
     }
 
-    boolean hasRunningCalls() {
-        return !running.isEmpty();
-    }
-
-    /** Drops the calls that have left a time-based window. */
-    void advance(long now) {
-        run(() -> {
-            failures.advance(now);
-            slow.advance(now);
-        });
-    }
-
-    /** Returns whether the last reading had bad calls but too few calls, so that a good call may open the breaker. */
+    /**
+     * Returns whether the last reading had bad calls but too few calls, so that a good call may open the circuit.
+     * Called by any thread.
+     */
     boolean lacksCalls() {
         return lacksCalls;
     }
 
-    /** Returns the calls within the window. */
     RecentCalls read(CircuitBreakerOptions options) {
-        return call(() -> {
-            long failed = failures.bad();
-            long slowCalls = slow.bad();
-            long timed = slow.calls();
-            long calls = Math.max(failures.calls(), timed);
-            if (timed < calls && timed >= options.minimumNumberOfCalls()) {
-                slowCalls = Math.round((double) slowCalls / timed * calls);
-            }
-            lacksCalls = failed + slowCalls > 0 && calls < options.minimumNumberOfCalls();
-            // If the options tolerate more slow calls than failures, they also tolerate a longer series of them.
-            double slowWeight = Math.min(1, options.failureRateThreshold() / options.slowCallRateThreshold());
-            long streak = Math.max(failures.streak(), (long) (slow.streak() * slowWeight));
-            return new RecentCalls(new CallCounts(calls, failed, slowCalls), streak);
-        });
-    }
-
-    /** Returns all calls that this window has counted. */
-    CallTotals totals() {
-        return call(() -> new CallTotals(failures.total() - failures.totalBad(), failures.totalBad(), slowEstimate, 0));
-    }
-
-    private void run(Runnable action) {
-        call(() -> {
-            action.run();
-            return this;
-        });
-    }
-
-    private <T> T call(Supplier<T> action) {
-        lock.lock();
-        try {
-            return action.get();
-        } finally {
-            lock.unlock();
-        }
+        long failed = failures.bad();
+        long slowCalls = slow.bad();
+        long calls = Math.max(failures.calls(), slow.calls());
+        lacksCalls = failed + slowCalls > 0 && calls < options.minimumNumberOfCalls();
+        // If the options tolerate more slow calls than failures, they also tolerate a longer series of them.
+        double slowWeight = Math.min(1, options.failureRateThreshold() / options.slowCallRateThreshold());
+        long streak = Math.max(failures.streak(), (long) (slow.streak() * slowWeight));
+        return new RecentCalls(new CallCounts(calls, failed, slowCalls), streak);
     }
 }

@@ -29,39 +29,32 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A circuit breaker that all instances of an application share: they count their calls together, and open, probe and
- * close together.
+ * A circuit breaker that shares its trial calls with the other instances of an application.
+ *
+ * <p><b>Each instance has an ordinary breaker.</b> It opens when its own calls reach a
+ * {@linkplain CircuitBreakerOptions.Builder#failureRateThreshold rate} or
+ * {@linkplain CircuitBreakerOptions.Builder#consecutiveFailureThreshold fail in a row}. After
+ * {@link CircuitBreakerOptions#waitDurationInOpenState()}, a call begins a
+ * {@linkplain CircuitBreakerOptions.Builder#permittedNumberOfCallsInHalfOpenState trial}, which closes the breaker or
+ * opens it again. An instance whose calls succeed stays closed, unless an operator overrides it.
+ *
+ * <p><b>Sharing adds two things.</b> After its first trial has failed, an instance takes turns with the others that
+ * have the same outage. As soon as one succeeds, all try again. And if the calls of an instance are further apart than
+ * its wait, one failure can open it: it then adds the calls of the others, if most have been failing for a whole wait.
  *
  * <p><b>A call never waits for the backend.</b> It reads the state and counts its outcome in memory. Each instance
- * publishes its sums once a second if they have changed, and at once when they open its breaker.
+ * publishes its sums once a second if they have changed, and a new state at once. Without the backend, or after its
+ * client is closed, the breaker is an ordinary one. It obeys the last override that it saw until that ends.
  *
- * <p><b>Opening.</b> An instance opens for itself as soon as its own calls reach a
- * {@linkplain CircuitBreakerOptions.Builder#failureRateThreshold rate} or
- * {@linkplain CircuitBreakerOptions.Builder#consecutiveFailureThreshold fail in a row}. The breaker opens for all when
- * the calls of all instances together do so, and {@linkplain CircuitBreakerOptions.Builder#minimumVotingInstances most
- * instances} are affected.
+ * <p><b>Unused names.</b> Five minutes after its last call, a breaker closes, unless it still waits in the open state.
+ * Ten minutes later, the client forgets a breaker that has no listener and that the application does not refer to. It
+ * remembers the options of the first 1,000 names that have their own. If you have more, pass the options each time.
  *
- * <p><b>Closing.</b> After {@link CircuitBreakerOptions#waitDurationInOpenState()} the breaker is half-open, and
- * {@linkplain CircuitBreakerOptions.Builder#permittedNumberOfCallsInHalfOpenState a few calls} of the whole cluster
- * pass as probes. They close it or open it again.
+ * <p><b>After its client is closed,</b> listeners receive no more changes. {@link #onChange} and the methods for
+ * overrides throw {@link SessionClosedException}, or fail their future with it.
  *
- * <p><b>Unused names.</b> About five minutes after the last instance has stopped calling, the breaker closes and its
- * entries are deleted, unless it is overridden or still waits in the open state. After ten minutes without a call, the
- * client forgets a breaker that has no listener and that the application does not refer to. It remembers the options of
- * the first 1,000 names that have their own. If you have more, pass the options each time.
- *
- * <p><b>Without the backend</b> each instance continues from the last state that it saw and judges by its own calls;
- * {@link #view()} says so. When the instance sees the shared state again, that state counts. If it is closed and the
- * instance has opened in the meantime, the breaker stays open for this instance until its own probes have succeeded.
- *
- * <p><b>After its client is closed</b> the breaker continues to protect calls, and judges by those of this instance.
- * {@link #view()} and {@link #reconfigure} work as before. Listeners receive no more changes. {@link #onChange} and the
- * methods for overrides throw {@link SessionClosedException}, or fail their future with it.
- *
- * <p>All code of a client that asks for one name gets the same object, which needs no closing. Each instance counts
- * durations from the moment at which it saw a state. Only an {@linkplain ManualOverride override} uses wall clocks.
- * Instances may have different options, for example during a deployment; each judges by its own. Safe for use by many
- * threads.
+ * <p>All code of a client that asks for one name gets the same object, which needs no closing. Instances may have
+ * different options, for example during a deployment; each applies only its own. Safe for use by many threads.
  */
 public interface CircuitBreaker {
 
@@ -73,8 +66,8 @@ public interface CircuitBreaker {
      * Returns the client's circuit breaker of a name, whatever its options. If the client has none, starts one with the
      * default options.
      *
-     * <p>The first breaker of a client waits for the shared states, so that its first call obeys them. It waits at most
-     * for the operation timeout, or one second without a connection, and then decides alone. It does not wait in a
+     * <p>The first breaker of a client waits for the overrides, so that its first call obeys them. It waits at most for
+     * the operation timeout, or one second without a connection, and then decides alone. It does not wait in a
      * callback, or after {@link #connect}.
      *
      * @throws InvalidKeyException if the name breaks the grammar of keys
@@ -117,7 +110,7 @@ public interface CircuitBreaker {
     static CompletableFuture<Void> connect(RecipeHost host) {
         try {
             return host.context()
-                    .onCallbackExecutor(BreakerRegistry.of(host).connect().copy());
+                    .onCallbackExecutor(BreakerWatch.of(host).connect().copy());
         } catch (SessionClosedException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -139,9 +132,8 @@ public interface CircuitBreaker {
     }
 
     /**
-     * Watches what the instances of each circuit breaker share: its state, and the calls of each instance. The state
-     * maps the names of the breakers that have calls or an override, or were open lately. For tools, which need no
-     * breaker of their own.
+     * Watches what the instances of each circuit breaker publish. The state maps the names of the breakers that have
+     * recent calls or an override. For tools, which need no breaker of their own.
      *
      * @throws SessionClosedException if the client is closed
      */
@@ -151,7 +143,7 @@ public interface CircuitBreaker {
                 host, "all circuit breakers", ROOT.toString(), ROOT, Projection.byName(ROOT, BreakerProjection::new));
     }
 
-    /** Like {@link #override(ManualOverride)}, for tools. Starts no breaker, whose options would affect the others. */
+    /** Like {@link #override(ManualOverride)}, for tools. Starts no breaker. */
     @ForAuthors
     static void overrideByName(RecipeHost host, String name, ManualOverride override) throws InterruptedException {
         new Overrides(host.context(), name).set(override);
@@ -185,12 +177,8 @@ public interface CircuitBreaker {
     State state();
 
     /**
-     * Changes the state and forgets the calls: for this instance at once, and for all instances in the background. The
-     * breaker then decides by itself again. An override still takes precedence. Does not wait, and works without the
-     * backend.
-     *
-     * @param state with {@link State#HALF_OPEN}, this instance probes without a permit and shares the result. The
-     *     others are open meanwhile
+     * Changes the state of this instance, and forgets its calls. The breaker then decides by itself again. Does nothing
+     * during an override, or if the breaker is not enabled. Does not wait.
      */
     void transitionTo(State state);
 
@@ -206,7 +194,8 @@ public interface CircuitBreaker {
     /**
      * Makes an asynchronous call, unless the breaker rejects it. The returned future completes on the thread that
      * completes the call. It also fails if the breaker rejects the call or the supplier throws. If you cancel it or end
-     * it with {@link CompletableFuture#orTimeout}, the call continues, but counts as having failed with that exception.
+     * it with {@code orTimeout} or {@code completeOnTimeout}, the breaker cancels the call's own future. A timeout
+     * counts as a failure. A cancellation counts only with {@link CircuitBreakerOptions.Builder#recordCancellations}.
      */
     <T extends @Nullable Object> CompletableFuture<T> executeAsync(Supplier<? extends CompletionStage<T>> call);
 
@@ -257,8 +246,7 @@ public interface CircuitBreaker {
      *
      * @throws InterruptedException if the thread is interrupted while it waits; the override may hold
      * @throws OutcomeUnknownException if the backend did not answer in time; the override may hold
-     * @throws BackendUnavailableException if there is no session, or if a newer version of Quorate has written the
-     *     shared state; nothing was changed
+     * @throws BackendUnavailableException if there is no session; nothing was changed
      * @throws IllegalStateException if the caller runs on an event loop, which would wait for itself
      */
     void override(ManualOverride override) throws InterruptedException;
@@ -268,8 +256,7 @@ public interface CircuitBreaker {
      *
      * @throws InterruptedException if the thread is interrupted while it waits; the override may have ended
      * @throws OutcomeUnknownException if the backend did not answer in time; the override may have ended
-     * @throws BackendUnavailableException if there is no session, or if a newer version of Quorate has written the
-     *     shared state; nothing was changed
+     * @throws BackendUnavailableException if there is no session; nothing was changed
      * @throws IllegalStateException if the caller runs on an event loop, which would wait for itself
      */
     void clearOverride() throws InterruptedException;
@@ -293,38 +280,21 @@ public interface CircuitBreaker {
         HALF_OPEN
     }
 
-    /** The instances that decide the state of a circuit breaker. */
-    enum Authority {
-        /** All instances: the state is the shared one. */
-        CLUSTER,
-        /**
-         * This instance alone, because its own calls fail and those of most others do not. Also for the moment until it
-         * has shared a change.
-         */
-        INSTANCE,
-        /** This instance alone, because it cannot see or change the shared state. */
-        DETACHED
-    }
-
     /**
      * A circuit breaker at one moment, as one instance sees it.
      *
      * @param name the name of the breaker
      * @param state the state that decides about calls
-     * @param authority the instances that decided it
-     * @param epoch the number of the shared state as last seen, which rises by one with each change
-     * @param revision the revision of the newest shared state that this instance saw; 0 if it saw none
-     * @param override the override as last seen, if there is one
-     * @param window the calls of this instance within the sliding window
+     * @param isShared whether this instance sees the reports of the others and the override now
+     * @param override the override that holds, if there is one
+     * @param window the calls of this instance within the sliding window, or those that opened the breaker
      * @param rejected the number of calls that this instance has rejected
      * @param retryAfter the time until a call may pass again; empty if calls pass
      */
     record View(
             String name,
             State state,
-            Authority authority,
-            long epoch,
-            long revision,
+            boolean isShared,
             Optional<ManualOverride> override,
             CallCounts window,
             long rejected,
@@ -340,8 +310,7 @@ public interface CircuitBreaker {
      *
      * @param calls all calls that ended and count; at least {@code failures} and at least {@code slow}
      * @param failures the calls that failed
-     * @param slow the calls that took longer than the threshold for slow calls, whether they failed or not. An estimate
-     *     if there are thousands of calls a second
+     * @param slow the calls that took longer than the threshold for slow calls, whether they failed or not.
      */
     record CallCounts(long calls, long failures, long slow) {
 
@@ -363,18 +332,15 @@ public interface CircuitBreaker {
     }
 
     /**
-     * A change of a circuit breaker, as one instance saw it. An instance may miss states that lasted only for a moment.
+     * A change of a circuit breaker, in one instance.
      *
      * @param name the name of the breaker
      * @param from the state before
-     * @param to the state after; equal to {@code from} in the first call of a listener, and if only the authority or
-     *     the override changed
-     * @param authority the instances that decided the state after
-     * @param epoch the number of the shared state, as last seen
+     * @param to the state after; equal to {@code from} in the first call of a listener, and if only the override
+     *     changed
      * @param override the override that holds now, if there is one
      */
-    record Change(
-            String name, State from, State to, Authority authority, long epoch, Optional<ManualOverride> override) {
+    record Change(String name, State from, State to, Optional<ManualOverride> override) {
         @Override
         public String toString() {
             return Printable.describe(this);
@@ -405,7 +371,7 @@ public interface CircuitBreaker {
      *
      * <p>Each instance counts the time from the moment at which it saw the override. An instance that connects later
      * compares its wall clock with that of the client that set the override, so a difference between these clocks
-     * shifts the end. The first instance whose time is over ends the override for all.
+     * shifts the end. The start and the end of an override close each breaker, and clear its counts.
      *
      * @param mode the treatment of calls
      * @param reason the reason, for people: 1 to {@value #MAX_REASON} printable characters, not blank

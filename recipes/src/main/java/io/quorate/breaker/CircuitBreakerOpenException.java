@@ -15,8 +15,6 @@ public final class CircuitBreakerOpenException extends QuorateException {
     private static final long serialVersionUID = 1L;
 
     private final CircuitBreaker.State state;
-    private final CircuitBreaker.Authority authority;
-    private final long epoch;
     private final Duration retryAfter;
 
     /**
@@ -25,22 +23,15 @@ public final class CircuitBreakerOpenException extends QuorateException {
      * @param reason the reason of an override that forces the state, or {@code null} if there is none
      */
     public CircuitBreakerOpenException(
-            String name,
-            CircuitBreaker.State state,
-            CircuitBreaker.Authority authority,
-            long epoch,
-            @Nullable String reason,
-            Duration retryAfter) {
+            String name, CircuitBreaker.State state, @Nullable String reason, Duration retryAfter) {
         super(
                 Outcome.DID_NOT_HAPPEN,
                 "circuit breaker '" + name + "' is " + BreakerText.of(state)
-                        + (reason == null ? " (" : ", forced by an override: " + reason + " (")
-                        + BreakerText.of(authority) + "); the call was not made, try again in "
+                        + (reason == null ? "" : ", forced by an override: " + reason)
+                        + "; the call was not made, try again in "
                         + Durations.format(retryAfter),
                 null);
         this.state = state;
-        this.authority = authority;
-        this.epoch = epoch;
         this.retryAfter = retryAfter;
     }
 
@@ -49,17 +40,7 @@ public final class CircuitBreakerOpenException extends QuorateException {
         return state;
     }
 
-    /** Returns the instances that decided the state. */
-    public CircuitBreaker.Authority authority() {
-        return authority;
-    }
-
-    /** Returns the number of the shared state, as last seen. */
-    public long epoch() {
-        return epoch;
-    }
-
-    /** Returns the time until a call may pass again; not negative. */
+    /** Returns the least time until a call may pass again; not negative. */
     public Duration retryAfter() {
         return retryAfter;
     }

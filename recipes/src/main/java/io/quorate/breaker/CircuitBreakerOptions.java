@@ -65,7 +65,6 @@ public final class CircuitBreakerOptions {
         checkTime(problems, "probeTimeout", values.probeTimeout, MIN_TIME, MAX_TIME);
         checkCount(problems, "slidingWindowSize", slidingWindowSize(), 1, MAX_WINDOW);
         checkCount(problems, "consecutiveFailureThreshold", values.consecutiveFailureThreshold, 0, Integer.MAX_VALUE);
-        checkCount(problems, "minimumVotingInstances", values.minimumVotingInstances, 0, Integer.MAX_VALUE);
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException(printable(String.join("; ", problems)));
         }
@@ -139,9 +138,9 @@ public final class CircuitBreakerOptions {
         return values.probeTimeout;
     }
 
-    /** Returns the value of {@link Builder#minimumVotingInstances}. */
-    public int minimumVotingInstances() {
-        return values.minimumVotingInstances;
+    /** Returns the value of {@link Builder#recordCancellations}. */
+    public boolean recordCancellations() {
+        return values.recordCancellations;
     }
 
     /** Returns the value of {@link Builder#recordException}. */
@@ -243,7 +242,7 @@ public final class CircuitBreakerOptions {
         byName.put("waitDurationInOpenState", values.waits);
         byName.put("permittedNumberOfCallsInHalfOpenState", permittedNumberOfCallsInHalfOpenState());
         byName.put("probeTimeout", probeTimeout());
-        byName.put("minimumVotingInstances", minimumVotingInstances());
+        byName.put("recordCancellations", recordCancellations());
         return byName;
     }
 
@@ -271,7 +270,7 @@ public final class CircuitBreakerOptions {
         private List<Duration> waits = List.of(Duration.ofSeconds(5));
         private int permittedNumberOfCallsInHalfOpenState = 10;
         private Duration probeTimeout = Duration.ofSeconds(3);
-        private int minimumVotingInstances = 0;
+        private boolean recordCancellations;
         private Predicate<? super Throwable> recordException = failure -> true;
         private Predicate<? super Throwable> ignoreException = failure -> false;
         private Predicate<Object> recordResult = result -> false;
@@ -293,7 +292,7 @@ public final class CircuitBreakerOptions {
             this.waits = from.waits;
             this.permittedNumberOfCallsInHalfOpenState = from.permittedNumberOfCallsInHalfOpenState;
             this.probeTimeout = from.probeTimeout;
-            this.minimumVotingInstances = from.minimumVotingInstances;
+            this.recordCancellations = from.recordCancellations;
             this.recordException = from.recordException;
             this.ignoreException = from.ignoreException;
             this.recordResult = from.recordResult;
@@ -313,8 +312,7 @@ public final class CircuitBreakerOptions {
 
         /**
          * Sets how many calls of an instance must fail in a row to open the breaker, whatever the rate; 10 by default,
-         * 0 for never. Slow calls count likewise. The breaker also opens if the latest calls of two thirds of the
-         * active instances have failed, and add up to both this number and {@link #minimumNumberOfCalls}.
+         * 0 for never. Slow calls count likewise.
          */
         public Builder consecutiveFailureThreshold(int value) {
             this.consecutiveFailureThreshold = value;
@@ -322,9 +320,8 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets how many calls the windows of all instances together must hold before the breaker may open; 1 or more,
-         * 20 by default. For an instance that opens by itself, only its own calls count. The size of a count-based
-         * window caps the number.
+         * Sets how many calls the window must hold before the breaker may open; 1 or more, 20 by default. The size of a
+         * count-based window caps the number.
          */
         public Builder minimumNumberOfCalls(int value) {
             this.minimumNumberOfCalls = value;
@@ -348,9 +345,7 @@ public final class CircuitBreakerOptions {
 
         /**
          * Sets the time after which a call counts as slow, even if it never ends. The default zero stands for never,
-         * which saves two readings of the clock. The breaker times each probe. Of the other calls it times all while an
-         * instance makes less than two thousand a second, and otherwise a random share of at least a thousand a second,
-         * which counts for all.
+         * which saves two readings of the clock.
          */
         public Builder slowCallDurationThreshold(Duration value) {
             this.slowCallDurationThreshold = requireNonNull(value, "slowCallDurationThreshold");
@@ -363,7 +358,7 @@ public final class CircuitBreakerOptions {
             return this;
         }
 
-        /** Sets how long the breaker stays open before each round of probes; positive, 5 seconds by default. */
+        /** Sets how long the breaker stays open before each trial; positive, 5 seconds by default. */
         public Builder waitDurationInOpenState(Duration value) {
             this.waits = List.of(requireNonNull(value, "waitDurationInOpenState"));
             return this;
@@ -386,10 +381,9 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets how many calls of the whole cluster pass at most as the probes of one round; 1 or more, 10 by default.
-         *
-         * <p>One instance probes, or up to three if calls are rare. Each begins with a single call, whose failure opens
-         * the breaker again. After a success, its calls of the next second follow, and their rates decide.
+         * Sets how many calls pass at most in one trial; 1 or more, 10 by default. A trial begins with a single call,
+         * whose failure opens the breaker again. After a success, the calls of the next second follow, and their rates
+         * decide.
          */
         public Builder permittedNumberOfCallsInHalfOpenState(int value) {
             this.permittedNumberOfCallsInHalfOpenState = value;
@@ -397,8 +391,8 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets how long the breaker waits for a probe before it counts a failure; positive, 3 seconds by default. The
-         * call continues. If it succeeds later and is not slow, the breaker closes then.
+         * Sets how long the breaker waits for a trial call before it counts a failure; positive, 3 seconds by default.
+         * The call continues. If it succeeds later and is not slow, the breaker closes then.
          */
         public Builder probeTimeout(Duration value) {
             this.probeTimeout = requireNonNull(value, "probeTimeout");
@@ -406,15 +400,12 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets how many instances must reach a threshold themselves before the breaker opens for all. The default 0
-         * stands for the majority of the active instances. An instance that has just begun to call then waits a second
-         * for the calls of others.
-         *
-         * <p>An instance is active for 10 seconds after a call. If its calls are rare, it is active for four times its
-         * longest recent pause, up to 5 minutes.
+         * Sets whether a call counts if its thread is interrupted or its future is cancelled. By default it does not,
+         * because a caller that gives up says nothing about the service. Switch it on if that is how your timeouts
+         * work.
          */
-        public Builder minimumVotingInstances(int value) {
-            this.minimumVotingInstances = value;
+        public Builder recordCancellations(boolean value) {
+            this.recordCancellations = value;
             return this;
         }
 
@@ -424,10 +415,7 @@ public final class CircuitBreakerOptions {
             return this;
         }
 
-        /**
-         * Sets which exceptions do not count at all; this predicate is asked first. By default all count, also
-         * interrupts and cancellations, because that is how callers give up on a service that hangs.
-         */
+        /** Sets which exceptions do not count at all; this predicate is asked first. By default there are none. */
         public Builder ignoreException(Predicate<? super Throwable> value) {
             this.ignoreException = requireNonNull(value, "ignoreException");
             return this;

@@ -24,7 +24,7 @@ final class CommitQueue {
     private final Queue<Request> waiting = new ArrayDeque<>();
     private int inFlight;
 
-    /** Commits after the earlier requests, and reports the failure or null. Do not hold the breakers' lock. */
+    /** Commits after the earlier requests, and reports the failure or null. Do not hold the watch's lock. */
     void add(Supplier<CompletableFuture<?>> commit, Consumer<@Nullable Throwable> onEnd) {
         serial.execute(() -> {
             waiting.add(new Request(commit, onEnd));

@@ -2,7 +2,6 @@ package io.quorate.breaker;
 
 import io.quorate.Commit;
 import io.quorate.Entry;
-import io.quorate.Key;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Session;
@@ -10,22 +9,19 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the entries of breakers that no instance calls any more, one breaker at a time. Each client does this for all
- * names, because the client that used a name may be gone. Guarded by the breakers' lock.
+ * Deletes ended overrides and the keys of unused breakers, one at a time. Each client does this for all names, because
+ * the client that used a name may be gone. Guarded by the watch's lock.
  */
 final class EntryCleanup {
 
-    private static final Duration UNUSED = Duration.ofMinutes(5);
-
-    /** An open breaker may have a long wait, which only its own instances know. */
-    private static final Duration UNUSED_WHILE_OPEN = Duration.ofDays(1);
+    private static final Duration UNUSED = Duration.ofMinutes(1);
 
     private final BreakerWatch watch;
-    private final Deque<Key> candidates = new ArrayDeque<>();
+    private final Deque<BreakerEntries> candidates = new ArrayDeque<>();
     private boolean isDeleting;
 
     EntryCleanup(BreakerWatch watch) {
@@ -33,10 +29,10 @@ final class EntryCleanup {
     }
 
     /** Checks some breakers, unless the previous check is still running. */
-    void begin(Collection<Key> roots) {
+    void begin(Collection<BreakerEntries> all) {
         if (!isDeleting) {
             candidates.clear();
-            candidates.addAll(roots);
+            candidates.addAll(all);
             deleteNext();
         }
     }
@@ -45,8 +41,7 @@ final class EntryCleanup {
         isDeleting = false;
         Session session = watch.session();
         while (session != null && watch.isCurrent() && !candidates.isEmpty()) {
-            BreakerEntries entries = watch.entriesOf(candidates.removeFirst());
-            CompletableFuture<?> deletion = isUnused(entries, watch.nanos()) ? delete(session, entries) : null;
+            CompletableFuture<?> deletion = delete(session, candidates.removeFirst(), watch.nanos());
             if (deletion != null && !deletion.isDone()) {
                 isDeleting = true;
                 deletion.whenComplete((done, failure) -> watch.lock().run(this::deleteNext));
@@ -55,23 +50,11 @@ final class EntryCleanup {
         }
     }
 
-    private static boolean isUnused(BreakerEntries entries, long now) {
-        SharedState shared = entries.sharedState();
-        if (shared == null || entries.revision() == 0 || entries.anyWindow(calls -> true)) {
-            return false;
+    private static @Nullable CompletableFuture<?> delete(Session session, BreakerEntries entries, long now) {
+        Entry override = entries.endedOverride(now);
+        if (override != null) {
+            return Failures.commit(session, Commit.builder().delete(override).build());
         }
-        Duration unused = shared.circuitState().isOpen() ? UNUSED_WHILE_OPEN : UNUSED;
-        return now - entries.changedNanos() >= unused.toNanos()
-                && (shared.override() == null || now >= entries.overrideEndsNanos());
-    }
-
-    /** The holders of permits return them when the state is gone. If they are late, a later check deletes the rest. */
-    private static CompletableFuture<?> delete(Session session, BreakerEntries entries) {
-        Entry state = entries.state();
-        List<Key> parents = entries.parentKeys();
-        CompletableFuture<?> first = state == null
-                ? CompletableFuture.completedFuture(null)
-                : Failures.commit(session, Commit.builder().delete(state).build());
-        return first.thenCompose(done -> RecipeKeys.removeEmpty(session, parents));
+        return entries.isUnusedFor(UNUSED, now) ? RecipeKeys.removeEmpty(session, entries.parentKeys()) : null;
     }
 }

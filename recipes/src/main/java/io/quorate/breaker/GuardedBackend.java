@@ -26,20 +26,20 @@ import java.util.function.Consumer;
  * A backend with a circuit breaker around it: while the backend is unhealthy, new operations fail at once instead of
  * piling up.
  *
- * <p><b>Opening.</b> The guard opens if the share of operations that fail or are slow reaches
- * {@link GuardedBackendOptions#failureRateThreshold()}. An operation without an answer counts as slow as soon as its
- * time is over. The guard also opens if {@link #describe()} finds too few serving members twice in a row. Refusals that
- * say nothing about the health of the backend, such as a failed guard of a commit, count as successes. Operations that
- * the caller cancelled or that ended with their session do not count, unless they were slow by then.
+ * <p><b>Opening.</b> The guard opens if too many operations fail or too many are slow; see
+ * {@link GuardedBackendOptions.Builder#circuit}. An operation counts as slow even if it never ends. The guard also
+ * opens if {@link #describe()} finds too few serving members twice in a row. Refusals that say nothing about the health
+ * of the backend, such as a failed guard of a commit, count as successes. Operations that the caller cancelled or that
+ * ended with their session do not count, unless they were slow by then.
  *
  * <p><b>While it is open</b>, reads, commits and new tickets fail with a {@link BackendUnavailableException} that says
  * when to try again; they were not sent. The guard always permits opening, renewing and closing a session, watches, the
  * return of a ticket, and reads of a queue in which the session has a ticket. So locks stay held, and waiting clients
  * still get them.
  *
- * <p><b>Closing.</b> After {@link GuardedBackendOptions#waitDurationInOpenState()} the guard checks the members, and
- * lets an open session make a {@linkplain io.quorate.spi.Read#LATEST linearizable} read. If both succeed, the guard
- * closes. Otherwise it probes again after twice the time. It never uses an operation of the user as a probe.
+ * <p><b>Closing.</b> After the wait in the open state, the guard checks the members, and lets an open session make a
+ * {@linkplain io.quorate.spi.Read#LATEST linearizable} read. If both succeed, the guard closes. Otherwise it waits
+ * again. It never uses an operation of the user as a probe.
  *
  * <p>The state belongs to this object. See {@link CircuitBreaker} for one that processes share. The guard has no
  * threads: it works on the event loops of the open sessions, and checks nothing without one. Safe for use by many
@@ -93,7 +93,21 @@ public final class GuardedBackend implements Backend {
     /** Opens a session. The guard never refuses this. */
     @Override
     public CompletableFuture<Session> open(SessionOptions options) {
-        return circuit.guard(backend.open(options));
+        CompletableFuture<Session> opening = backend.open(options);
+        CompletableFuture<Session> result = new CompletableFuture<>();
+        opening.whenComplete((session, failure) -> {
+            if (session == null) {
+                result.completeExceptionally(failure);
+            } else if (!result.complete(circuit.guard(session))) {
+                session.closeAsync();
+            }
+        });
+        result.whenComplete((session, failure) -> {
+            if (failure != null) {
+                opening.cancel(false);
+            }
+        });
+        return result;
     }
 
     @Override
@@ -138,9 +152,8 @@ public final class GuardedBackend implements Backend {
      *
      * @param name the name in its options
      * @param state {@code CLOSED} if operations pass; {@code HALF_OPEN} while the guard probes
-     * @param epoch the number of changes of the state
      * @param reason the reason for the state, for people
-     * @param window the operations that began within the rolling window; a slow one took too long but did not fail
+     * @param window the operations in the sliding window, or those that opened the guard
      * @param refused the number of operations that the guard has refused
      * @param retryAfter the time until an operation may pass again; empty if operations pass
      * @param members the members at the last check; empty before the first
@@ -148,7 +161,6 @@ public final class GuardedBackend implements Backend {
     public record View(
             String name,
             CircuitBreaker.State state,
-            long epoch,
             String reason,
             CircuitBreaker.CallCounts window,
             long refused,

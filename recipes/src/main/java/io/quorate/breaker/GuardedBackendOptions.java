@@ -7,18 +7,26 @@ import io.quorate.internal.Durations;
 import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link GuardedBackend} judges the backend behind it. A setting that {@link CircuitBreakerOptions} has too bears
- * the same name there.
+ * How a {@link GuardedBackend} judges the backend behind it.
  *
  * <p>Immutable; made by a {@linkplain #builder builder}.
  */
 @Incubating
 public final class GuardedBackendOptions {
 
-    private static final Duration MILLISECOND = Duration.ofMillis(1);
+    private static final CircuitBreakerOptions DEFAULT_CIRCUIT = CircuitBreakerOptions.builder()
+            .slidingWindowType(CircuitBreakerOptions.SlidingWindowType.TIME_BASED)
+            .slidingWindowSize(10)
+            .consecutiveFailureThreshold(0)
+            .slowCallDurationThreshold(Duration.ofSeconds(2))
+            .probeTimeout(Duration.ofSeconds(2))
+            .permittedNumberOfCallsInHalfOpenState(1)
+            .waitIntervalFunctionInOpenState(round -> Duration.ofSeconds(Math.min(30, 1L << round)))
+            .build();
 
     /** A copy of the builder, which never changes. */
     private final Builder values;
@@ -28,31 +36,9 @@ public final class GuardedBackendOptions {
         if (values.name.isBlank()) {
             throw new IllegalArgumentException("name must not be blank: it identifies the backend in events");
         }
-        checkAtLeast("minimumNumberOfCalls", values.minimumNumberOfCalls, 1);
-        if (!(values.failureRateThreshold >= 1 && values.failureRateThreshold <= 100)) {
-            throw new IllegalArgumentException("failureRateThreshold must be a percentage between 1 and 100, but is "
-                    + values.failureRateThreshold);
-        }
-        Bounds.requireBetween("rollingWindow", values.rollingWindow, Duration.ofSeconds(2), Duration.ofMinutes(5));
-        if (!values.rollingWindow.equals(Duration.ofSeconds(values.rollingWindow.toSeconds()))) {
-            throw new IllegalArgumentException(
-                    "rollingWindow is in whole seconds, but is " + Durations.format(values.rollingWindow));
-        }
-        Bounds.requireBetween(
-                "slowCallDurationThreshold",
-                values.slowCallDurationThreshold,
-                MILLISECOND,
-                values.rollingWindow.dividedBy(2));
         checkAtLeast("minimumServingMembers", values.minimumServingMembers, 0);
         checkAtLeast("maximumConnections", values.maximumConnections, 1);
         Bounds.requireBetween("describeInterval", values.describeInterval, Duration.ofMillis(10), Duration.ofHours(1));
-        Bounds.requireBetween(
-                "maxWaitDurationInOpenState", values.maxWaitDurationInOpenState, MILLISECOND, Duration.ofDays(1));
-        Bounds.requireBetween(
-                "waitDurationInOpenState",
-                values.waitDurationInOpenState,
-                MILLISECOND,
-                values.maxWaitDurationInOpenState);
     }
 
     /** Returns a builder with the defaults. */
@@ -70,24 +56,9 @@ public final class GuardedBackendOptions {
         return values.name;
     }
 
-    /** Returns the value of {@link Builder#minimumNumberOfCalls}. */
-    public int minimumNumberOfCalls() {
-        return values.minimumNumberOfCalls;
-    }
-
-    /** Returns the value of {@link Builder#failureRateThreshold}. */
-    public double failureRateThreshold() {
-        return values.failureRateThreshold;
-    }
-
-    /** Returns the value of {@link Builder#slowCallDurationThreshold}. */
-    public Duration slowCallDurationThreshold() {
-        return values.slowCallDurationThreshold;
-    }
-
-    /** Returns the value of {@link Builder#rollingWindow}. */
-    public Duration rollingWindow() {
-        return values.rollingWindow;
+    /** Returns the result of {@link Builder#circuit}. */
+    public CircuitBreakerOptions circuit() {
+        return values.circuit;
     }
 
     /** Returns the value of {@link Builder#minimumServingMembers}. */
@@ -103,16 +74,6 @@ public final class GuardedBackendOptions {
     /** Returns the value of {@link Builder#describeInterval}. */
     public Duration describeInterval() {
         return values.describeInterval;
-    }
-
-    /** Returns the value of {@link Builder#waitDurationInOpenState}. */
-    public Duration waitDurationInOpenState() {
-        return values.waitDurationInOpenState;
-    }
-
-    /** Returns the value of {@link Builder#maxWaitDurationInOpenState}. */
-    public Duration maxWaitDurationInOpenState() {
-        return values.maxWaitDurationInOpenState;
     }
 
     private static void checkAtLeast(String component, int value, int min) {
@@ -135,58 +96,38 @@ public final class GuardedBackendOptions {
     private List<Object> asList() {
         return List.of(
                 values.name,
-                values.minimumNumberOfCalls,
-                values.failureRateThreshold,
-                values.slowCallDurationThreshold,
-                values.rollingWindow,
+                values.circuit,
                 values.minimumServingMembers,
                 values.maximumConnections,
-                values.describeInterval,
-                values.waitDurationInOpenState,
-                values.maxWaitDurationInOpenState);
+                values.describeInterval);
     }
 
     @Override
     public String toString() {
         return "GuardedBackendOptions[name=" + values.name
-                + ", minimumNumberOfCalls=" + values.minimumNumberOfCalls
-                + ", failureRateThreshold=" + values.failureRateThreshold
-                + ", slowCallDurationThreshold=" + Durations.format(values.slowCallDurationThreshold)
-                + ", rollingWindow=" + Durations.format(values.rollingWindow)
+                + ", circuit=" + values.circuit
                 + ", minimumServingMembers=" + values.minimumServingMembers
                 + ", maximumConnections=" + values.maximumConnections
-                + ", describeInterval=" + Durations.format(values.describeInterval)
-                + ", waitDurationInOpenState=" + Durations.format(values.waitDurationInOpenState)
-                + ", maxWaitDurationInOpenState=" + Durations.format(values.maxWaitDurationInOpenState) + "]";
+                + ", describeInterval=" + Durations.format(values.describeInterval) + "]";
     }
 
     /** Collects options. Not thread-safe. */
     public static final class Builder {
 
         private String name = "backend";
-        private int minimumNumberOfCalls = 20;
-        private double failureRateThreshold = 50;
-        private Duration slowCallDurationThreshold = Duration.ofSeconds(2);
-        private Duration rollingWindow = Duration.ofSeconds(10);
+        private CircuitBreakerOptions circuit = DEFAULT_CIRCUIT;
         private int minimumServingMembers = 0;
         private int maximumConnections = Integer.MAX_VALUE;
         private Duration describeInterval = Duration.ofSeconds(5);
-        private Duration waitDurationInOpenState = Duration.ofSeconds(2);
-        private Duration maxWaitDurationInOpenState = Duration.ofSeconds(30);
 
         private Builder() {}
 
         private Builder(Builder from) {
             this.name = from.name;
-            this.minimumNumberOfCalls = from.minimumNumberOfCalls;
-            this.failureRateThreshold = from.failureRateThreshold;
-            this.slowCallDurationThreshold = from.slowCallDurationThreshold;
-            this.rollingWindow = from.rollingWindow;
+            this.circuit = from.circuit;
             this.minimumServingMembers = from.minimumServingMembers;
             this.maximumConnections = from.maximumConnections;
             this.describeInterval = from.describeInterval;
-            this.waitDurationInOpenState = from.waitDurationInOpenState;
-            this.maxWaitDurationInOpenState = from.maxWaitDurationInOpenState;
         }
 
         /** Sets the name of the backend in events and messages; not blank. */
@@ -196,33 +137,39 @@ public final class GuardedBackendOptions {
         }
 
         /**
-         * Sets how many operations must have begun within the rolling window before their ratio counts; 1 or more, 20
-         * by default.
+         * Changes the window, the thresholds or the waits. By default the guard opens if half of at least 20 operations
+         * within 10 seconds fail, or if half of them take 2 seconds. It waits for 2 seconds, and each probe that fails
+         * doubles the wait, up to 30 seconds. A probe must not be slow.
+         *
+         * @param changes this method calls it once, with the present settings
+         * @throws IllegalArgumentException if a value is out of its range, if {@code slowCallDurationThreshold} is not
+         *     between a millisecond and an hour, or if another kind of setting changes: the guard classifies operations
+         *     and probes in its own way
          */
-        public Builder minimumNumberOfCalls(int value) {
-            this.minimumNumberOfCalls = value;
+        public Builder circuit(Consumer<CircuitBreakerOptions.Builder> changes) {
+            CircuitBreakerOptions.Builder builder = circuit.toBuilder();
+            requireNonNull(changes, "changes").accept(builder);
+            CircuitBreakerOptions next = builder.build();
+            if (!fixedSettings(next).equals(fixedSettings(circuit))) {
+                throw new IllegalArgumentException("a guard does not support enabled, probeTimeout,"
+                        + " permittedNumberOfCallsInHalfOpenState, recordCancellations or a predicate;"
+                        + " change only the window, the thresholds and the waits");
+            }
+            Duration slow = next.slowCallDurationThreshold();
+            Bounds.requireBetween("slowCallDurationThreshold", slow, Duration.ofMillis(1), Duration.ofHours(1));
+            this.circuit = builder.probeTimeout(slow).build();
             return this;
         }
 
-        /** Sets the percentage of failed and slow operations at which the guard opens; 1 to 100, 50 by default. */
-        public Builder failureRateThreshold(double value) {
-            this.failureRateThreshold = value;
-            return this;
-        }
-
-        /**
-         * Sets the time after which an operation counts as slow, whether it has ended or not. A probe must be answered
-         * within it. Positive, at most half of the rolling window, 2 seconds by default.
-         */
-        public Builder slowCallDurationThreshold(Duration value) {
-            this.slowCallDurationThreshold = requireNonNull(value, "slowCallDurationThreshold");
-            return this;
-        }
-
-        /** Sets how long an operation counts; whole seconds, 2 seconds to 5 minutes, 10 seconds by default. */
-        public Builder rollingWindow(Duration value) {
-            this.rollingWindow = requireNonNull(value, "rollingWindow");
-            return this;
+        private static List<Object> fixedSettings(CircuitBreakerOptions options) {
+            return List.of(
+                    options.enabled(),
+                    options.probeTimeout(),
+                    options.permittedNumberOfCallsInHalfOpenState(),
+                    options.recordCancellations(),
+                    options.recordException(),
+                    options.ignoreException(),
+                    options.recordResult());
         }
 
         /**
@@ -246,21 +193,6 @@ public final class GuardedBackendOptions {
          */
         public Builder describeInterval(Duration value) {
             this.describeInterval = requireNonNull(value, "describeInterval");
-            return this;
-        }
-
-        /** Sets the time before the first probe; positive, 2 seconds by default. Each probe that fails doubles it. */
-        public Builder waitDurationInOpenState(Duration value) {
-            this.waitDurationInOpenState = requireNonNull(value, "waitDurationInOpenState");
-            return this;
-        }
-
-        /**
-         * Sets the longest time between two probes; at least the time before the first, at most a day, 30 seconds by
-         * default.
-         */
-        public Builder maxWaitDurationInOpenState(Duration value) {
-            this.maxWaitDurationInOpenState = requireNonNull(value, "maxWaitDurationInOpenState");
             return this;
         }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the circuit of the backend before it begins a new operation, and reports how each operation ends. */
+/** Passes operations through the circuit of the backend, and knows which of them it must never refuse. */
 final class GuardedSession extends ForwardingSession {
 
     private final BackendCircuit circuit;
@@ -76,7 +76,7 @@ final class GuardedSession extends ForwardingSession {
     }
 
     private <T> CompletableFuture<T> guarded(Supplier<CompletableFuture<T>> operation) {
-        CompletableFuture<T> result = observed(operation);
+        CompletableFuture<T> result = circuit.tryStart(operation);
         if (result != null) {
             return result;
         }
@@ -84,25 +84,10 @@ final class GuardedSession extends ForwardingSession {
         return session.state().isTerminal() ? operation.get() : CompletableFuture.failedFuture(circuit.refusal());
     }
 
-    /** Begins an operation and reports how it ends. Returns null, and begins nothing, if the circuit is not closed. */
-    private <T> @Nullable CompletableFuture<T> observed(Supplier<CompletableFuture<T>> operation) {
-        long begun = circuit.nanos();
-        OperationWindow.Bucket bucket = circuit.enter(begun);
-        if (bucket == null) {
-            return null;
-        }
-        // Returns the session's own future, because its completion by the caller cancels the operation.
-        // An operation that throws was never sent, and does not count.
-        CompletableFuture<T> result = operation.get();
-        bucket.begin();
-        result.whenComplete((value, failure) -> circuit.ended(bucket, begun, failure));
-        return result;
-    }
-
     // ---------------------------------------------------------------- never refused
 
     private <T> CompletableFuture<T> passed(Supplier<CompletableFuture<T>> operation) {
-        CompletableFuture<T> result = observed(operation);
+        CompletableFuture<T> result = circuit.tryStart(operation);
         return result == null ? operation.get() : result;
     }
 

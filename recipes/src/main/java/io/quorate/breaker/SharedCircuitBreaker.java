@@ -5,58 +5,290 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
 import io.quorate.Subscription;
-import io.quorate.internal.EscapingLogger;
+import io.quorate.breaker.Circuit.Outcome;
 import io.quorate.internal.UserCode;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
- * Makes calls through a circuit breaker: each call reads the gate of the {@link Circuit} and counts in its window.
+ * Makes calls through a {@link Circuit}, reports them to its {@link Sharing}, and obeys that.
  *
  * <p>A breaker is not a {@link io.quorate.recipe.Recipe}, because it never closes: it protects calls after its client
  * has gone.
  */
-final class SharedCircuitBreaker implements CircuitBreaker {
+final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
 
-    private static final Logger log = EscapingLogger.of(SharedCircuitBreaker.class);
+    /**
+     * A permitted call.
+     *
+     * @param counted null if the breaker is disabled
+     * @param hadEvidence whether most other instances were failing when the call began
+     */
+    private record Call(Circuit.@Nullable Call counted, boolean hadEvidence) {}
+
+    /** The code of a call, which may throw one kind of checked exception. */
+    private interface Work<T extends @Nullable Object, E extends Exception> {
+        T run() throws E;
+    }
 
     private final String name;
     private final RecipeContext context;
     private final BreakerRegistry registry;
     private final BreakerWatch watch;
     private final CircuitBreakerOptions firstOptions;
+    private final CallbackLock lock = new CallbackLock();
+    private final BreakerEvents events;
     private final Circuit circuit;
+    private final Sharing sharing;
 
-    SharedCircuitBreaker(String name, Key root, BreakerRegistry registry, CircuitBreakerOptions options) {
+    /** The override that the circuit obeys. Changed under the lock. */
+    private volatile Optional<ManualOverride> override = Optional.empty();
+
+    SharedCircuitBreaker(
+            String name, Key root, BreakerRegistry registry, BreakerWatch watch, CircuitBreakerOptions options) {
         this.name = name;
         this.registry = registry;
-        this.watch = registry.watch();
+        this.watch = watch;
         this.context = watch.context();
         this.firstOptions = options;
-        this.circuit = new Circuit(name, root, watch, options, () -> registry.keep(this));
+        this.events = new BreakerEvents(name, context, lock);
+        this.circuit = new Circuit(options, lock, watch.ticker()::awakeNanos, this::onCircuitChange);
+        this.sharing = new Sharing(watch, root, this);
     }
 
-    Circuit circuit() {
-        return circuit;
+    Sharing sharing() {
+        return sharing;
     }
 
     CircuitBreakerOptions firstOptions() {
         return firstOptions;
     }
 
-    long awakeNanos() {
-        return watch.awakeNanos();
+    // ---------------------------------------------------------------- the circuit and the sharing
+
+    private void onCircuitChange() {
+        State next = circuit.state();
+        lock.report(() -> sharing.onState(next));
+        events.onState(shownState(), override);
     }
+
+    private State shownState() {
+        return isOverridden(ManualOverride.Mode.FORCED_OPEN) ? State.OPEN : circuit.state();
+    }
+
+    private boolean isOverridden(ManualOverride.Mode mode) {
+        return override.map(ManualOverride::mode).orElse(null) == mode;
+    }
+
+    /** The start and the end of an override both close the circuit, and forget its calls. */
+    private void followOverride() {
+        if (!sharing.override().equals(override)) {
+            lock.run(() -> {
+                override = sharing.override();
+                circuit.reset(override.isPresent());
+            });
+        }
+    }
+
+    @Override
+    public void refresh() {
+        followOverride();
+        circuit.advance();
+        if (circuit.state() != State.CLOSED && circuit.waitLeft() == 0 && sharing.isIdle()) {
+            // Metrics would otherwise show an open breaker for a service that this instance no longer calls.
+            circuit.transitionTo(State.CLOSED);
+        }
+        events.reportCalls(watch.nanos());
+        registry.keep(this);
+    }
+
+    @Override
+    public CallCounts counts() {
+        return circuit.counts();
+    }
+
+    @Override
+    public Duration waitInOpenState() {
+        return Duration.ofNanos(circuit.waitNanos());
+    }
+
+    // ---------------------------------------------------------------- calls
+
+    private @Nullable Call tryAdmit() {
+        followOverride();
+        if (!options().enabled() || isOverridden(ManualOverride.Mode.DISABLED)) {
+            return new Call(null, false);
+        }
+        sharing.onCall();
+        boolean isHeldBack = isOverridden(ManualOverride.Mode.FORCED_OPEN)
+                || (circuit.state() == State.OPEN && !sharing.trialDelay().isZero());
+        Circuit.Call call = isHeldBack ? null : circuit.tryAcquire();
+        if (call == null) {
+            events.countRejection();
+            return null;
+        }
+        return new Call(call, sharing.evidence().streak() > 0);
+    }
+
+    private Call admit() {
+        Call call = tryAdmit();
+        if (call == null) {
+            String reason = override.map(ManualOverride::reason).orElse(null);
+            throw new CircuitBreakerOpenException(name, shownState(), reason, retryAfter());
+        }
+        return call;
+    }
+
+    private Duration retryAfter() {
+        if (override.isPresent()) {
+            return Duration.ofNanos(sharing.overrideLeftNanos());
+        }
+        return circuit.state() == State.OPEN
+                ? Duration.ofNanos(
+                        Math.max(circuit.waitLeft(), sharing.trialDelay().toNanos()))
+                : BreakerWatch.TICK;
+    }
+
+    private void end(Call call, Outcome outcome) {
+        if (call.counted() == null) {
+            return;
+        }
+        RecentCalls evidence = call.hadEvidence() ? sharing.evidence() : RecentCalls.NONE;
+        boolean isSlow = circuit.end(call.counted(), outcome);
+        if (outcome != Outcome.IGNORED) {
+            boolean isBad = outcome == Outcome.FAILURE || isSlow;
+            events.countCall(outcome == Outcome.FAILURE, isSlow);
+            sharing.onOutcome(isBad);
+            if (isBad && evidence.streak() > 0 && circuit.openIfBad(evidence)) {
+                sharing.joinOutage();
+            }
+        }
+    }
+
+    private <T extends @Nullable Object, E extends Exception> T call(Work<T, E> work, boolean hasResult) throws E {
+        Call call = admit();
+        T result;
+        try {
+            result = work.run();
+        } catch (Throwable failure) {
+            end(call, Outcomes.ofFailure(failure, this));
+            throw failure;
+        }
+        end(call, hasResult ? Outcomes.ofResult(result, this) : Outcome.SUCCESS);
+        return result;
+    }
+
+    @Override
+    public <T extends @Nullable Object> T execute(Callable<T> call) throws Exception {
+        return call(requireNonNull(call, "call")::call, true);
+    }
+
+    @Override
+    public <T extends @Nullable Object> Supplier<T> decorateSupplier(Supplier<T> call) {
+        requireNonNull(call, "call");
+        return () -> call(call::get, true);
+    }
+
+    @Override
+    public Runnable decorateRunnable(Runnable call) {
+        requireNonNull(call, "call");
+        return () -> call(
+                () -> {
+                    call.run();
+                    return true;
+                },
+                false);
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> executeAsync(Supplier<? extends CompletionStage<T>> call) {
+        requireNonNull(call, "call");
+        Permit permit;
+        try {
+            permit = new Permit(admit());
+        } catch (CircuitBreakerOpenException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        CompletableFuture<T> outcome = new CompletableFuture<>();
+        try {
+            CompletionStage<T> stage = call.get();
+            stage.handle((result, failure) -> {
+                if (failure == null) {
+                    permit.settle(() -> Outcomes.ofResult(result, this));
+                    return outcome.complete(result);
+                }
+                permit.onError(Failures.cause(failure));
+                return outcome.completeExceptionally(UserCode.readable(failure));
+            });
+            outcome.whenComplete((result, failure) -> {
+                // The permit is still open only if the caller has completed the future, as by a timeout.
+                if (permit.settle(() -> Outcomes.ofFailure(
+                        failure == null ? new TimeoutException("the caller has stopped waiting") : failure, this))) {
+                    stage.toCompletableFuture().cancel(true);
+                }
+            });
+        } catch (Throwable failure) {
+            permit.onError(failure);
+            outcome.completeExceptionally(UserCode.readable(failure));
+        }
+        return outcome;
+    }
+
+    @Override
+    public Optional<Permission> tryAcquirePermission() {
+        return Optional.ofNullable(tryAdmit()).map(Permit::new);
+    }
+
+    @Override
+    public Permission acquirePermission() {
+        return new Permit(admit());
+    }
+
+    /** Ends a call only once. */
+    private final class Permit implements Permission {
+
+        private final Call call;
+        private final AtomicBoolean isSettled = new AtomicBoolean();
+
+        Permit(Call call) {
+            this.call = call;
+        }
+
+        @Override
+        public void onSuccess() {
+            settle(() -> Outcome.SUCCESS);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            settle(() -> Outcomes.ofFailure(failure, SharedCircuitBreaker.this));
+        }
+
+        @Override
+        public void release() {
+            settle(() -> Outcome.IGNORED);
+        }
+
+        boolean settle(Supplier<Outcome> outcome) {
+            boolean isFirst = isSettled.compareAndSet(false, true);
+            if (isFirst) {
+                end(call, outcome.get());
+            }
+            return isFirst;
+        }
+    }
+
+    // ---------------------------------------------------------------- the other methods
 
     @Override
     public String name() {
@@ -70,313 +302,62 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     @Override
     public void reconfigure(CircuitBreakerOptions options) {
-        circuit.reconfigure(requireNonNull(options, "options"));
-    }
-
-    @Override
-    public CircuitBreaker.View view() {
-        return circuit.view();
-    }
-
-    @Override
-    public Subscription onChange(Consumer<? super CircuitBreaker.Change> listener) {
-        requireNonNull(listener, "listener");
-        context.ensureNotClosed();
-        return registry.keepDuring(circuit.onChange(listener), this);
+        requireNonNull(options, "options");
+        lock.run(() -> {
+            if (options.enabled() != options().enabled()) {
+                circuit.transitionTo(State.CLOSED);
+            }
+            circuit.reconfigure(options);
+        });
+        sharing.step();
+        registry.keep(this);
     }
 
     @Override
     public State state() {
-        return circuit.state();
+        followOverride();
+        if (circuit.state() == State.HALF_OPEN) {
+            circuit.advance();
+        }
+        return shownState();
+    }
+
+    @Override
+    public View view() {
+        followOverride();
+        circuit.advance();
+        boolean isConnected = watch.isCurrent();
+        return lock.call(() -> new View(
+                name,
+                shownState(),
+                isConnected,
+                override,
+                circuit.counts(),
+                events.rejected(),
+                shownState() == State.CLOSED ? Optional.empty() : Optional.of(retryAfter())));
     }
 
     @Override
     public void transitionTo(State state) {
-        circuit.transitionTo(requireNonNull(state, "state"));
-    }
-
-    // ---------------------------------------------------------------- calls
-
-    @Override
-    public <T extends @Nullable Object> T execute(Callable<T> call) throws Exception {
-        Gate entered = circuit.gate();
-        if (!entered.isPlain()) {
-            return executeWithPermission(call, admit());
+        requireNonNull(state, "state");
+        followOverride();
+        if (override.isEmpty() && options().enabled()) {
+            sharing.onCall();
+            circuit.transitionTo(state);
         }
-        CallWindow.Timing timing = startTiming(entered);
-        T result;
-        try {
-            result = call.call();
-        } catch (Throwable failure) {
-            end(entered, outcomeOf(failure), timing);
-            throw failure;
-        }
-        end(entered, outcomeOfResult(result), timing);
-        return result;
-    }
-
-    private CallWindow.@Nullable Timing startTiming(Gate entered) {
-        return entered.times() && registry.sampler().picks(entered.timedOneIn())
-                ? entered.window().start(awakeNanos())
-                : null;
-    }
-
-    private boolean isSlow(Gate entered, long startNanos) {
-        return awakeNanos() - startNanos >= entered.slowNanos();
-    }
-
-    private static <T extends @Nullable Object> T executeWithPermission(Callable<T> call, Call permission)
-            throws Exception {
-        T result;
-        try {
-            result = call.call();
-        } catch (Throwable failure) {
-            permission.onError(failure);
-            throw failure;
-        }
-        permission.onResult(result);
-        return result;
     }
 
     @Override
-    public <T extends @Nullable Object> CompletableFuture<T> executeAsync(Supplier<? extends CompletionStage<T>> call) {
-        requireNonNull(call, "call");
-        CompletableFuture<T> outcome = new CompletableFuture<>();
-        Call permission;
-        try {
-            permission = admit();
-        } catch (CircuitBreakerOpenException e) {
-            outcome.completeExceptionally(e);
-            return outcome;
-        }
-        try {
-            call.get().handle((result, failure) -> {
-                if (failure == null) {
-                    permission.onResult(result);
-                    outcome.complete(result);
-                } else {
-                    permission.onError(Failures.cause(failure));
-                    outcome.completeExceptionally(UserCode.readable(failure));
-                }
-                return true;
-            });
-        } catch (Throwable failure) {
-            permission.onError(failure);
-            outcome.completeExceptionally(UserCode.readable(failure));
-        }
-        if (!permission.isSettled()) {
-            outcome.whenComplete((result, failure) -> permission.onAbandoned(failure));
-        }
-        return outcome;
+    public Subscription onChange(Consumer<? super Change> listener) {
+        requireNonNull(listener, "listener");
+        context.ensureNotClosed();
+        followOverride();
+        return registry.keepDuring(lock.call(() -> events.addListener(listener)), this);
     }
 
     @Override
-    public <T extends @Nullable Object> Supplier<T> decorateSupplier(Supplier<T> call) {
-        requireNonNull(call, "call");
-        return () -> {
-            Call permission = admit();
-            T result;
-            try {
-                result = call.get();
-            } catch (Throwable failure) {
-                permission.onError(failure);
-                throw failure;
-            }
-            permission.onResult(result);
-            return result;
-        };
-    }
-
-    @Override
-    public Runnable decorateRunnable(Runnable call) {
-        requireNonNull(call, "call");
-        return () -> {
-            Call permission = admit();
-            try {
-                call.run();
-            } catch (Throwable failure) {
-                permission.onError(failure);
-                throw failure;
-            }
-            permission.onSuccess();
-        };
-    }
-
-    @Override
-    public Optional<CircuitBreaker.Permission> tryAcquirePermission() {
-        return Optional.ofNullable(tryAdmit(circuit.gateForCall()));
-    }
-
-    @Override
-    public CircuitBreaker.Permission acquirePermission() {
-        return admit();
-    }
-
-    /**
-     * Permits a call.
-     *
-     * @throws CircuitBreakerOpenException if the breaker rejects it
-     */
-    private Call admit() {
-        Gate entered = circuit.gateForCall();
-        Call call = tryAdmit(entered);
-        if (call != null) {
-            return call;
-        }
-        ManualOverride override = entered.override();
-        throw new CircuitBreakerOpenException(
-                name,
-                entered.state(),
-                entered.authority(),
-                entered.epoch(),
-                override == null ? null : override.reason(),
-                circuit.retryAfter(entered));
-    }
-
-    private @Nullable Call tryAdmit(Gate entered) {
-        if (entered.isClosed()) {
-            return new Call(this, entered, startTiming(entered), null);
-        }
-        Trial.Probe probe = entered.way() == Gate.Way.PROBE ? circuit.takeProbe(entered) : null;
-        if (probe == null) {
-            circuit.countRejection();
-            return null;
-        }
-        return new Call(this, entered, null, probe);
-    }
-
-    /** The outcome of a call, as the options judge it. */
-    private enum Outcome {
-        SUCCESS,
-        FAILURE,
-        IGNORED
-    }
-
-    private Outcome outcomeOf(Throwable failure) {
-        CircuitBreakerOptions options = circuit.options();
-        try {
-            if (options.ignoreException().test(failure)) {
-                return Outcome.IGNORED;
-            }
-            return options.recordException().test(failure) ? Outcome.FAILURE : Outcome.SUCCESS;
-        } catch (Throwable e) {
-            return thrown(e);
-        }
-    }
-
-    @SuppressWarnings("NullAway") // A predicate must accept any result, null included.
-    private Outcome outcomeOfResult(@Nullable Object result) {
-        try {
-            return circuit.options().recordResult().test(result) ? Outcome.FAILURE : Outcome.SUCCESS;
-        } catch (Throwable e) {
-            return thrown(e);
-        }
-    }
-
-    private Outcome thrown(Throwable failure) {
-        log.error("A predicate of {} threw; the call counts as a failure", this, failure);
-        return Outcome.FAILURE;
-    }
-
-    private void end(Gate entered, Outcome outcome, CallWindow.@Nullable Timing timing) {
-        boolean isSlow = false;
-        if (timing != null && entered.window().stop(timing) && outcome != Outcome.IGNORED) {
-            isSlow = isSlow(entered, timing.startNanos);
-            entered.window().addSpeed(isSlow, entered.timedOneIn());
-        }
-        if (outcome != Outcome.IGNORED) {
-            count(entered, outcome == Outcome.FAILURE, isSlow);
-        }
-    }
-
-    /** Counts the outcome of a call that is no probe, unless the state has changed since the call began. */
-    void count(Gate entered, boolean hasFailed, boolean isSlow) {
-        Gate now = circuit.gateForCall();
-        if (now.way() == Gate.Way.PASS && entered.countsIn(now)) {
-            now.window().addOutcome(hasFailed);
-            if (hasFailed || isSlow || now.window().lacksCalls()) {
-                circuit.judge(now);
-            }
-        }
-    }
-
-    /** A call that the breaker has permitted. */
-    private static final class Call implements CircuitBreaker.Permission {
-
-        private static final AtomicIntegerFieldUpdater<Call> SETTLED =
-                AtomicIntegerFieldUpdater.newUpdater(Call.class, "settled");
-
-        private final SharedCircuitBreaker breaker;
-        private final Gate entered;
-        private final CallWindow.@Nullable Timing timing;
-        private final Trial.@Nullable Probe probe;
-        private final long probeStartNanos;
-
-        @SuppressWarnings("UnusedVariable") // Through the updater.
-        private volatile int settled;
-
-        Call(
-                SharedCircuitBreaker breaker,
-                Gate entered,
-                CallWindow.@Nullable Timing timing,
-                Trial.@Nullable Probe probe) {
-            this.breaker = breaker;
-            this.entered = entered;
-            this.timing = timing;
-            this.probe = probe;
-            this.probeStartNanos = probe == null ? 0 : breaker.awakeNanos();
-        }
-
-        boolean isSettled() {
-            return settled != 0;
-        }
-
-        /** Counts the call if its caller has completed the future first, as a timeout or a cancellation does. */
-        void onAbandoned(@Nullable Throwable failure) {
-            if (!isSettled()) {
-                onError(failure == null ? new CancellationException("the caller has stopped waiting") : failure);
-            }
-        }
-
-        void onResult(@Nullable Object result) {
-            settle(breaker.outcomeOfResult(result));
-        }
-
-        @Override
-        public void onSuccess() {
-            settle(Outcome.SUCCESS);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            settle(breaker.outcomeOf(failure));
-        }
-
-        @Override
-        public void release() {
-            settle(Outcome.IGNORED);
-        }
-
-        private void settle(Outcome outcome) {
-            if (!SETTLED.compareAndSet(this, 0, 1) || entered.way() == Gate.Way.BYPASS) {
-                return;
-            }
-            if (probe == null) {
-                breaker.end(entered, outcome, timing);
-            } else if (outcome == Outcome.IGNORED) {
-                breaker.circuit.releaseProbe(probe);
-            } else {
-                boolean isSlow = breaker.isSlow(entered, probeStartNanos);
-                breaker.circuit.endProbe(probe, entered, outcome == Outcome.FAILURE, isSlow);
-            }
-        }
-    }
-
-    // ---------------------------------------------------------------- overrides
-
-    @Override
-    public CompletableFuture<Void> overrideAsync(ManualOverride override) {
-        return new Overrides(context, name).setAsync(override);
+    public CompletableFuture<Void> overrideAsync(ManualOverride next) {
+        return new Overrides(context, name).setAsync(next);
     }
 
     @Override
@@ -385,8 +366,8 @@ final class SharedCircuitBreaker implements CircuitBreaker {
     }
 
     @Override
-    public void override(ManualOverride override) throws InterruptedException {
-        new Overrides(context, name).set(override);
+    public void override(ManualOverride next) throws InterruptedException {
+        new Overrides(context, name).set(next);
     }
 
     @Override

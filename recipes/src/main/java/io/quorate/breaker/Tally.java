@@ -42,7 +42,11 @@ final class Tally {
         good.increment();
     }
 
-    void addBad() {
+    void add(boolean isBad) {
+        if (!isBad) {
+            addGood();
+            return;
+        }
         long goodSoFar = good.sum();
         streak = goodSoFar == goodBeforeStreak ? streak + 1 : 1;
         goodBeforeStreak = goodSoFar;
@@ -59,13 +63,13 @@ final class Tally {
         }
     }
 
-    /** Moves a time-based window. Called once a second while there are calls. */
-    void advance(long now) {
+    /** Moves a time-based window. The calls since the last move count as having ended at the first time. */
+    void advance(long endedNanos, long now) {
         if (isCountBased) {
             return;
         }
         if (total() > (checkpoints.isEmpty() ? expired : checkpoints.getLast()).calls()) {
-            checkpoints.addLast(new Checkpoint(now, total(), bad));
+            checkpoints.addLast(new Checkpoint(endedNanos, total(), bad));
         }
         while (!checkpoints.isEmpty() && now - checkpoints.getFirst().nanos() >= TimeUnit.SECONDS.toNanos(size)) {
             expired = checkpoints.removeFirst();
@@ -73,13 +77,8 @@ final class Tally {
     }
 
     /** Returns the number of all calls, including those that have left the window. */
-    long total() {
+    private long total() {
         return good.sum() + bad;
-    }
-
-    /** Returns the number of all bad calls, including those that have left the window. */
-    long totalBad() {
-        return bad;
     }
 
     /** Returns the number of calls within the window. */

@@ -23,7 +23,7 @@ record TextOptions(
         Optional<Duration> waitDurationInOpenState,
         Optional<Integer> permittedNumberOfCallsInHalfOpenState,
         Optional<Duration> probeTimeout,
-        Optional<Integer> minimumVotingInstances) {
+        Optional<Boolean> recordCancellations) {
 
     static final ConfigCodec<TextOptions> CODEC = ConfigCodec.ofRecord(TextOptions.class);
 
@@ -54,6 +54,6 @@ record TextOptions(
         waitDurationInOpenState.ifPresent(builder::waitDurationInOpenState);
         permittedNumberOfCallsInHalfOpenState.ifPresent(builder::permittedNumberOfCallsInHalfOpenState);
         probeTimeout.ifPresent(builder::probeTimeout);
-        minimumVotingInstances.ifPresent(builder::minimumVotingInstances);
+        recordCancellations.ifPresent(builder::recordCancellations);
     }
 }

@@ -1,22 +1,21 @@
 /**
  * Circuit breakers.
  *
- * <p>A {@link io.quorate.breaker.CircuitBreaker} protects a service, and all instances of an application share its
- * state. A {@link io.quorate.breaker.GuardedBackend} protects the coordination service itself, for one process.
+ * <p>A {@link io.quorate.breaker.CircuitBreaker} protects a service, and the instances of an application share its
+ * trial calls. A {@link io.quorate.breaker.GuardedBackend} protects the coordination service itself, for one process.
  *
  * <h2>Implementation</h2>
  *
- * <p>A call reads one {@code Gate}, an immutable decision in a volatile field, and counts in the {@code CallWindow}
- * that the gate names. A {@code Circuit} computes the gate after each event:
+ * <ul>
+ *   <li>{@code Circuit} is an ordinary breaker that knows nothing of the backend. It is in one {@code Phase} at a time.
+ *   <li>{@code CallWindow} counts its recent calls.
+ *   <li>{@code Sharing} connects an ordinary breaker, ours or that of another library, to the other instances. It
+ *       publishes a {@code Report}, and reads theirs from the {@code BreakerWatch}. {@code TrialTurns} decides which
+ *       instance makes the next trial.
+ * </ul>
  *
- * <pre>
- *   BreakerWatch ──▶ BreakerEntries ──▶ Circuit ──▶ StateSync, Permits ──▶ commit, which the watch reports to all
- *                                        ▲   │
- *           CallWindow, LocalCircuit ────┘   └──▶ Gate
- * </pre>
- *
- * <p>{@code OpeningDecision} says when a breaker opens, {@code Permits} which instances probe, and {@code Trial} when
- * it closes. Without a current watch, the {@code LocalCircuit} decides alone.
+ * <p>{@code SharedCircuitBreaker} joins a circuit and its sharing. The backend stores no common state of a breaker,
+ * only the reports and an operator's override. {@code BackendCircuit} joins a circuit and a guarded backend.
  */
 @NullMarked
 package io.quorate.breaker;

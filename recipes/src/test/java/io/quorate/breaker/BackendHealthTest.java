@@ -7,7 +7,7 @@ import io.quorate.CommitFailedException;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
-import io.quorate.breaker.BackendHealth.Sign;
+import io.quorate.breaker.Circuit.Outcome;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Role;
 import java.time.Duration;
@@ -49,8 +49,7 @@ final class BackendHealthTest {
 
     @Test
     void memberIsNotJudgedByItsAverageLatency() {
-        BackendView.Member slow =
-                member(Role.STANDALONE, DEFAULTS.slowCallDurationThreshold().multipliedBy(10), 1);
+        BackendView.Member slow = member(Role.STANDALONE, Duration.ofMinutes(1), 1);
 
         assertThat(BackendHealth.problem(view(true, slow), DEFAULTS)).isEmpty();
     }
@@ -76,28 +75,18 @@ final class BackendHealthTest {
     }
 
     @Test
-    void failuresAndSlowOperationsAddUpToTheRatio() {
-        assertThat(BackendHealth.problem(new CircuitBreaker.CallCounts(20, 5, 4), DEFAULTS))
-                .isEmpty();
-        assertThat(BackendHealth.problem(new CircuitBreaker.CallCounts(20, 5, 5), DEFAULTS))
-                .contains("of 20 operations 5 failed and 5 were slow");
-        assertThat(BackendHealth.problem(new CircuitBreaker.CallCounts(19, 19, 0), DEFAULTS))
-                .isEmpty();
-    }
-
-    @Test
     void failureDecidesHowAnOperationCounts() {
-        assertThat(BackendHealth.sign(null)).isEqualTo(Sign.ANSWERED);
-        assertThat(BackendHealth.sign(CommitFailedException.keyExists(0, Key.of("/a"))))
-                .isEqualTo(Sign.ANSWERED);
-        assertThat(BackendHealth.sign(new BackendUnavailableException("gone", null)))
-                .isEqualTo(Sign.FAILED);
-        assertThat(BackendHealth.sign(new CompletionException(new OutcomeUnknownException("lost", null))))
-                .isEqualTo(Sign.FAILED);
-        assertThat(BackendHealth.sign(new IllegalStateException("broken"))).isEqualTo(Sign.FAILED);
-        assertThat(BackendHealth.sign(new SessionClosedException("closed"))).isEqualTo(Sign.NOTHING);
-        assertThat(BackendHealth.sign(new CancellationException())).isEqualTo(Sign.NOTHING);
-        assertThat(BackendHealth.sign(new TimeoutException())).isEqualTo(Sign.NOTHING);
+        assertThat(BackendHealth.outcome(null)).isEqualTo(Outcome.SUCCESS);
+        assertThat(BackendHealth.outcome(CommitFailedException.keyExists(0, Key.of("/a"))))
+                .isEqualTo(Outcome.SUCCESS);
+        assertThat(BackendHealth.outcome(new BackendUnavailableException("gone", null)))
+                .isEqualTo(Outcome.FAILURE);
+        assertThat(BackendHealth.outcome(new CompletionException(new OutcomeUnknownException("lost", null))))
+                .isEqualTo(Outcome.FAILURE);
+        assertThat(BackendHealth.outcome(new IllegalStateException("broken"))).isEqualTo(Outcome.FAILURE);
+        assertThat(BackendHealth.outcome(new SessionClosedException("closed"))).isEqualTo(Outcome.IGNORED);
+        assertThat(BackendHealth.outcome(new CancellationException())).isEqualTo(Outcome.IGNORED);
+        assertThat(BackendHealth.outcome(new TimeoutException())).isEqualTo(Outcome.IGNORED);
     }
 
     private static BackendView view(boolean available, BackendView.Member... members) {

@@ -30,7 +30,7 @@ final class CircuitBreakerOptionsTest {
                 Map.entry("probeTimeout", "1h"),
                 Map.entry("slidingWindowType", "TIME_BASED"),
                 Map.entry("slidingWindowSize", "30"),
-                Map.entry("minimumVotingInstances", " 2 ")));
+                Map.entry("recordCancellations", " true ")));
 
         assertThat(config)
                 .isEqualTo(DEFAULTS.toBuilder()
@@ -45,7 +45,7 @@ final class CircuitBreakerOptionsTest {
                         .consecutiveFailureThreshold(4)
                         .slidingWindowType(CircuitBreakerOptions.SlidingWindowType.TIME_BASED)
                         .slidingWindowSize(30)
-                        .minimumVotingInstances(2)
+                        .recordCancellations(true)
                         .build());
     }
 
@@ -79,7 +79,7 @@ final class CircuitBreakerOptionsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> options(Map.of("failureRate", "0.3")))
                 .withMessageStartingWith("failureRate: unknown key; there are enabled, failureRateThreshold,")
-                .withMessageEndingWith("probeTimeout, minimumVotingInstances");
+                .withMessageEndingWith("probeTimeout, recordCancellations");
     }
 
     @ParameterizedTest
@@ -109,7 +109,6 @@ final class CircuitBreakerOptionsTest {
         "permittedNumberOfCallsInHalfOpenState, 0, must be at least 1",
         "probeTimeout, 0, must be between 1 ms and",
         "slidingWindowSize, 0, must be between 1 and 1000000",
-        "minimumVotingInstances, -1, must be at least 0",
     })
     void valueOutOfItsRangeIsRefusedWithTheRange(String name, String value, String range) {
         assertThatIllegalArgumentException()
@@ -151,7 +150,7 @@ final class CircuitBreakerOptionsTest {
                         Map.entry("waitDurationInOpenState", "1 ms"),
                         Map.entry("permittedNumberOfCallsInHalfOpenState", "1"),
                         Map.entry("probeTimeout", "1 ms"),
-                        Map.entry("minimumVotingInstances", "1"))
+                        Map.entry("recordCancellations", "true"))
                 .forEach((name, value) -> {
                     CircuitBreakerOptions options = options(Map.of(name, value));
 

@@ -1,11 +1,10 @@
 package io.quorate.breaker;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.time.Duration;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,98 +15,55 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class GuardedBackendOptionsTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
-    private static final Duration WINDOW = Duration.ofSeconds(10);
 
     static Stream<Arguments> refused() {
         return Stream.of(
-                refused(
-                        "name must not be blank",
-                        config -> config.toBuilder().name(" ").build()),
-                refused(
-                        "minimumNumberOfCalls must be at least 1",
-                        config -> config.toBuilder()
-                                .minimumNumberOfCalls(0)
-                                .failureRateThreshold(50)
-                                .slowCallDurationThreshold(SECOND)
-                                .rollingWindow(WINDOW)
-                                .build()),
-                refused(
-                        "failureRateThreshold must be a percentage between 1 and 100",
-                        config -> config.toBuilder()
-                                .minimumNumberOfCalls(1)
-                                .failureRateThreshold(0.5)
-                                .slowCallDurationThreshold(SECOND)
-                                .rollingWindow(WINDOW)
-                                .build()),
-                refused(
-                        "slowCallDurationThreshold must be between 1 ms and 5 s",
-                        config -> config.toBuilder()
-                                .minimumNumberOfCalls(1)
-                                .failureRateThreshold(50)
-                                .slowCallDurationThreshold(WINDOW)
-                                .rollingWindow(WINDOW)
-                                .build()),
-                refused(
-                        "rollingWindow must be between 2 s and 5 min",
-                        config -> config.toBuilder()
-                                .minimumNumberOfCalls(1)
-                                .failureRateThreshold(50)
-                                .slowCallDurationThreshold(SECOND)
-                                .rollingWindow(SECOND)
-                                .build()),
-                refused(
-                        "rollingWindow is in whole seconds",
-                        config -> config.toBuilder()
-                                .minimumNumberOfCalls(1)
-                                .failureRateThreshold(50)
-                                .slowCallDurationThreshold(SECOND)
-                                .rollingWindow(Duration.ofMillis(2500))
-                                .build()),
-                refused(
-                        "minimumServingMembers must be at least 0",
-                        config -> config.toBuilder()
-                                .minimumServingMembers(-1)
-                                .maximumConnections(1)
-                                .describeInterval(SECOND)
-                                .build()),
-                refused(
-                        "maximumConnections must be at least 1",
-                        config -> config.toBuilder()
-                                .minimumServingMembers(0)
-                                .maximumConnections(0)
-                                .describeInterval(SECOND)
-                                .build()),
-                refused(
-                        "describeInterval must be between 10 ms and 1 h",
-                        config -> config.toBuilder()
-                                .minimumServingMembers(0)
-                                .maximumConnections(1)
-                                .describeInterval(Duration.ZERO)
-                                .build()),
-                refused(
-                        "waitDurationInOpenState must be between 1 ms and 1 s",
-                        config -> config.toBuilder()
-                                .waitDurationInOpenState(WINDOW)
-                                .maxWaitDurationInOpenState(SECOND)
-                                .build()),
-                refused(
-                        "maxWaitDurationInOpenState must be between 1 ms and 1 day",
-                        config -> config.toBuilder()
-                                .waitDurationInOpenState(SECOND)
-                                .maxWaitDurationInOpenState(Duration.ofDays(2))
-                                .build()));
+                refused("name must not be blank", options -> options.name(" ")),
+                refused("minimumServingMembers must be at least 0", options -> options.minimumServingMembers(-1)),
+                refused("maximumConnections must be at least 1", options -> options.maximumConnections(0)),
+                refused("describeInterval must be between", options -> options.describeInterval(Duration.ZERO)),
+                ofCircuit("slowCallDurationThreshold", circuit -> circuit.slowCallDurationThreshold(Duration.ZERO)),
+                ofCircuit("enabled", circuit -> circuit.enabled(false)),
+                ofCircuit("probeTimeout", circuit -> circuit.probeTimeout(SECOND)),
+                ofCircuit("permittedNumberOfCalls", circuit -> circuit.permittedNumberOfCallsInHalfOpenState(2)),
+                ofCircuit("recordCancellations", circuit -> circuit.recordCancellations(true)),
+                ofCircuit("predicate", circuit -> circuit.recordException(failure -> false)),
+                ofCircuit("predicate", circuit -> circuit.ignoreException(failure -> true)),
+                ofCircuit("predicate", circuit -> circuit.recordResult(result -> true)));
     }
 
-    private static Arguments refused(String message, UnaryOperator<GuardedBackendOptions> change) {
+    private static Arguments refused(String message, Consumer<GuardedBackendOptions.Builder> change) {
         return Arguments.of(message, change);
+    }
+
+    private static Arguments ofCircuit(String message, Consumer<CircuitBreakerOptions.Builder> change) {
+        return refused(message, options -> options.circuit(change));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("refused")
-    void valueOutOfItsRangeIsRefusedByName(String message, UnaryOperator<GuardedBackendOptions> change) {
+    void invalidSettingIsRefusedByName(String message, Consumer<GuardedBackendOptions.Builder> change) {
+        GuardedBackendOptions.Builder builder = GuardedBackendOptions.builder();
+
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> change.apply(GuardedBackendOptions.builder().build()))
-                .withMessageStartingWith(message);
+                .isThrownBy(() -> {
+                    change.accept(builder);
+                    builder.build();
+                })
+                .withMessageContaining(message);
+    }
+
+    @Test
+    void changesOfTheCircuitKeepTheOtherSettings() {
+        CircuitBreakerOptions options = GuardedBackendOptions.builder()
+                .circuit(circuit -> circuit.slowCallDurationThreshold(SECOND))
+                .circuit(circuit -> circuit.minimumNumberOfCalls(5))
+                .build()
+                .circuit();
+
+        assertThat(options.slidingWindowSize()).isEqualTo(10);
+        assertThat(options.minimumNumberOfCalls()).isEqualTo(5);
+        assertThat(options.probeTimeout()).isEqualTo(SECOND);
     }
 
     @Test
@@ -117,21 +73,5 @@ final class GuardedBackendOptionsTest {
 
         assertThat(options.toBuilder().build()).isEqualTo(options).hasSameHashCodeAs(options);
         assertThat(options.toBuilder().describeInterval(SECOND).build()).isNotEqualTo(options);
-    }
-
-    @Test
-    void boundsAreAccepted() {
-        assertThatCode(() -> GuardedBackendOptions.builder()
-                        .minimumNumberOfCalls(1)
-                        .failureRateThreshold(1)
-                        .slowCallDurationThreshold(SECOND)
-                        .rollingWindow(Duration.ofSeconds(2))
-                        .minimumServingMembers(0)
-                        .maximumConnections(1)
-                        .describeInterval(Duration.ofMillis(10))
-                        .waitDurationInOpenState(SECOND)
-                        .maxWaitDurationInOpenState(SECOND)
-                        .build())
-                .doesNotThrowAnyException();
     }
 }

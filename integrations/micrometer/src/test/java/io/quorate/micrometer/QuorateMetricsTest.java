@@ -150,13 +150,13 @@ final class QuorateMetricsTest {
         metrics.onEvent(new BreakerEvent.Calls("payments", 3, 2, 1, 4));
         assertThat(states()).isEqualTo(Map.of("closed", 1, "open", 0, "half_open", 0));
 
-        metrics.onEvent(new BreakerEvent.Changed("payments", State.CLOSED, State.OPEN, 1, "failures"));
+        metrics.onEvent(new BreakerEvent.Changed("payments", State.CLOSED, State.OPEN, "failures"));
         assertThat(states()).isEqualTo(Map.of("closed", 0, "open", 1, "half_open", 0));
 
-        metrics.onEvent(new BreakerEvent.Changed("payments", State.OPEN, State.HALF_OPEN, 2, "time"));
+        metrics.onEvent(new BreakerEvent.Changed("payments", State.OPEN, State.HALF_OPEN, "time"));
         assertThat(states()).isEqualTo(Map.of("closed", 0, "open", 0, "half_open", 1));
 
-        metrics.onEvent(new BreakerEvent.Changed("payments", State.HALF_OPEN, State.CLOSED, 3, "probes"));
+        metrics.onEvent(new BreakerEvent.Changed("payments", State.HALF_OPEN, State.CLOSED, "trial"));
         assertThat(states()).isEqualTo(Map.of("closed", 1, "open", 0, "half_open", 0));
         assertThat(registry.get("quorate.breaker.calls")
                         .tag("outcome", "rejected")

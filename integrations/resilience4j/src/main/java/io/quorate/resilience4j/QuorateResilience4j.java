@@ -5,53 +5,35 @@ import static java.util.Objects.requireNonNull;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.quorate.Incubating;
-import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.recipe.RecipeHost;
-import java.util.function.BiConsumer;
 
-/** Shares the circuit breakers of a Resilience4j registry. Breakers with the same name have one state. */
+/**
+ * Connects Resilience4j's circuit breakers to those of the same name in other instances. Each breaker still opens and
+ * closes by its own calls and settings. Open breakers take turns with their trials, and all obey an operator's
+ * override.
+ */
 @Incubating
 public final class QuorateResilience4j {
 
     private QuorateResilience4j() {}
 
     /**
-     * Returns a registry whose breakers all instances share. It takes over the configurations, tags, breakers and event
-     * consumers of the given registry. Use only the returned registry and its breakers afterwards.
+     * Shares the present and future breakers of a registry, until they are removed or the client closes. Call it before
+     * their first calls. Calling it again has no effect.
      *
-     * <p>Waits for the shared states, at most for the operation timeout, or for a second if the client is not
-     * connected. An interrupt ends the wait, and the thread stays interrupted.
+     * <p>Waits for the overrides, at most for the operation timeout, or for a second if the client is not connected. An
+     * interrupt ends the wait, and the thread stays interrupted.
      *
-     * @param registry is returned unchanged if it is already shared
-     * @throws IllegalArgumentException if Resilience4j has not created the registry
+     * @return the given registry
+     * @throws io.quorate.SessionClosedException if the client is closed
      */
     public static CircuitBreakerRegistry share(RecipeHost host, CircuitBreakerRegistry registry) {
-        return share(host, registry, (name, options) -> {});
+        Attachments.of(host).follow(requireNonNull(registry, "registry"));
+        return registry;
     }
 
-    /**
-     * Shares a registry as {@link #share(RecipeHost, CircuitBreakerRegistry)} does, with further options.
-     *
-     * @param customizer receives the name and the options of each new breaker. Use it for options that Resilience4j
-     *     lacks, such as {@code minimumVotingInstances}. Only the predicates of Resilience4j apply
-     */
-    public static CircuitBreakerRegistry share(
-            RecipeHost host,
-            CircuitBreakerRegistry registry,
-            BiConsumer<String, CircuitBreakerOptions.Builder> customizer) {
-        requireNonNull(host, "host");
-        requireNonNull(registry, "registry");
-        requireNonNull(customizer, "customizer");
-        if (registry instanceof SharedRegistry) {
-            return registry;
-        }
-        SharedRegistry shared = new SharedRegistry(host.context(), registry, customizer);
-        shared.start();
-        return shared;
-    }
-
-    /** Returns whether a breaker comes from a shared registry. Does not check that the backend is available. */
-    public static boolean isShared(CircuitBreaker breaker) {
-        return requireNonNull(breaker, "breaker") instanceof SharedBreaker;
+    /** Returns whether the client shares a breaker. Does not check that the backend is available. */
+    public static boolean isShared(RecipeHost host, CircuitBreaker breaker) {
+        return Attachments.of(host).contains(requireNonNull(breaker, "breaker"));
     }
 }

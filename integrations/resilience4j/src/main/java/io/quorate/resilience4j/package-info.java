@@ -1,4 +1,4 @@
-/** Shares the state of Resilience4j's circuit breakers among all instances. */
+/** Lets the Resilience4j circuit breakers of all instances share trial calls and overrides. */
 @Incubating
 @NullMarked
 package io.quorate.resilience4j;

@@ -13,7 +13,6 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.github.resilience4j.circuitbreaker",
                 "io.github.resilience4j.circuitbreaker.event",
                 "io.github.resilience4j.core",
-                "io.github.resilience4j.core.functions",
                 "io.github.resilience4j.core.registry",
                 "io.quorate",
                 "io.quorate.breaker",
@@ -23,11 +22,5 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.quorate.spi",
                 "org.jspecify.annotations",
                 "org.slf4j");
-    }
-
-    /** {@code transitionToOpenStateUntil} takes a time of day, and Resilience4j 2.2 has no configurable clock. */
-    @Override
-    protected Set<String> clockReaders() {
-        return Set.of(SharedBreaker.class.getName());
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.breaker;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Entry;
@@ -53,7 +54,7 @@ final class BackendCircuitTest {
         open();
 
         pass(seconds - 1);
-        assertThat(guard.view().epoch()).isZero();
+        assertThat(guard.view().reason()).isEqualTo("nothing is wrong");
         assertThat(guard.view().retryAfter()).isEmpty();
         pass(2);
 
@@ -71,17 +72,7 @@ final class BackendCircuitTest {
 
         pass(14);
 
-        assertThat(guard.view().epoch()).isEqualTo(3);
-    }
-
-    @Test
-    void nextOperationFindsThatEarlierOnesHang() {
-        Session session = open();
-        backend.answerWith(CompletableFuture::new);
-        readTwentyTimes(session);
-        pass(3);
-
-        assertThat(session.get(KEY, Read.LATEST)).isCompletedExceptionally();
+        assertThat(guard.view().reason()).isEqualTo("a probe succeeded");
     }
 
     @Test
@@ -107,31 +98,48 @@ final class BackendCircuitTest {
     }
 
     @Test
-    void lateDescriptionFailsAProbeBeforeTheTimerRuns() {
+    void slowDescriptionDoesNotFailAProbe() {
         trip(open());
+        backend.answerWith(null);
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         backend.describeWith(view -> answer.thenApply(given -> view));
-        pass(3);
+        pass(6);
 
-        aheadNanos = Duration.ofSeconds(4).toNanos();
         answer.complete(true);
+        pass(1);
 
-        assertThat(guard.view().reason()).isEqualTo("the probe was not answered in time");
+        assertThat(guard.view().state()).isEqualTo(State.CLOSED);
     }
 
     @Test
-    void probeOutlivesItsSessions() {
-        List<Session> sessions = List.of(open(), open());
-        trip(sessions.get(0));
+    void probeIsRepeatedIfItsSessionEnds() {
+        Session first = open();
+        open();
+        trip(first);
         pass(3);
+        backend.answerWith(null);
 
-        for (int i = 0; i < sessions.size(); i++) {
-            assertThat(guard.view().state()).isEqualTo(State.HALF_OPEN);
-            model.await(sessions.get(i).closeAsync());
-            reads.get(i).completeExceptionally(new SessionClosedException("the session is closed"));
-        }
+        model.await(first.closeAsync());
+        reads.get(0).completeExceptionally(new SessionClosedException("the session is closed"));
+        assertThat(guard.view().state()).isEqualTo(State.HALF_OPEN);
+        pass(2);
 
         assertThat(guard.view().state()).isEqualTo(State.CLOSED);
+    }
+
+    @Test
+    void operationsThatThrowDoNotCountAsHanging() {
+        Session session = open();
+        backend.answerWith(() -> {
+            throw new IllegalArgumentException("invalid");
+        });
+        for (int i = 0; i < 20; i++) {
+            assertThatIllegalArgumentException().isThrownBy(() -> session.get(KEY, Read.LATEST));
+        }
+
+        pass(6);
+
+        assertThat(guard.view().reason()).isEqualTo("nothing is wrong");
     }
 
     @ParameterizedTest

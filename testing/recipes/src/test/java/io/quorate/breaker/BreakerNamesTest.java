@@ -6,42 +6,33 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.breaker.CircuitBreaker.State;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import io.quorate.testing.RecipeContract;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A name that is no longer used costs nothing, and still works when it is used again. */
-final class BreakerNamesTest extends RecipeContract {
+final class BreakerNamesTest extends BreakerModel {
 
     private static final CircuitBreakerOptions SENSITIVE =
             CircuitBreakerOptions.builder().minimumNumberOfCalls(1).build();
-
-    private final ModelFixture model = new ModelFixture(1, Duration.ZERO);
-
-    @Override
-    public BackendFixture newFixture() {
-        return model;
-    }
 
     @Test
     void unusedNamesFreeTheirEntriesAndMemory() {
         Quorate client = open("crawler");
         await(CircuitBreaker.connect(client));
-        long watches = model.audit().watches();
+        long watches = fixture().audit().watches();
         for (int host = 0; host < 10_500; host++) {
-            call(CircuitBreaker.of(client, "hosts/" + host, SENSITIVE), host % 500 != 0);
+            call(CircuitBreaker.of(client, "hosts/" + host, SENSITIVE), 1, host % 500 != 0);
         }
-        pass(Duration.ofSeconds(3));
-        assertThat(model.audit().watches()).isEqualTo(watches);
-        assertThat(keys()).filteredOn(key -> key.name().equals("state")).hasSize(21);
-        assertThat(keys()).hasSizeLessThan(1_000);
+        pass(3);
+        assertThat(fixture().audit().watches()).isEqualTo(watches);
+        // Healthy names get 100 reports, and leave room for the 21 that fail.
+        assertThat(reports())
+                .hasSizeBetween(100, 121)
+                .anyMatch(key -> key.toString().contains("/10000/"));
 
-        pass(Duration.ofMinutes(11));
+        pass(16 * 60);
 
         assertThat(keys()).isEmpty();
         System.gc();
@@ -54,14 +45,14 @@ final class BreakerNamesTest extends RecipeContract {
         Quorate client = open("crawler");
         await(CircuitBreaker.connect(client));
         for (int host = 0; host < 500; host++) {
-            call(CircuitBreaker.of(client, "hosts/" + host, SENSITIVE), false);
+            call(CircuitBreaker.of(client, "hosts/" + host, SENSITIVE), 1, false);
         }
 
         await(client.lock("orders").acquireAsync()).close();
 
-        assertThat(keys()).filteredOn(key -> key.name().equals("windows")).hasSizeLessThan(50);
-        pass(Duration.ofSeconds(4));
-        assertThat(keys()).filteredOn(key -> key.name().equals("state")).hasSize(EntryQuota.LIMIT);
+        assertThat(reports()).hasSizeLessThan(50);
+        pass(4);
+        assertThat(reports()).hasSize(200);
         assertThat(CircuitBreaker.allOf(client)).hasSize(500).allMatch(breaker -> breaker.state() == State.OPEN);
     }
 
@@ -71,11 +62,11 @@ final class BreakerNamesTest extends RecipeContract {
         List<State> states = new ArrayList<>();
         client.circuitBreaker("heard").onChange(change -> states.add(change.to()));
         CircuitBreaker held = client.circuitBreaker("held");
-        call(client.circuitBreaker("forgotten"), true);
+        call(client.circuitBreaker("forgotten"), 1, true);
         client.circuitBreaker("forgotten").onChange(change -> {}).close();
         client.circuitBreaker("forgotten").reconfigure(SENSITIVE);
         CircuitBreaker.of(client, "reset", SENSITIVE).reconfigure(held.options());
-        pass(Duration.ofMinutes(11));
+        pass(16 * 60);
         System.gc();
 
         assertThat(CircuitBreaker.allOf(client)).map(CircuitBreaker::name).containsOnly("heard", "held");
@@ -85,7 +76,7 @@ final class BreakerNamesTest extends RecipeContract {
                     .overrideAsync(ManualOverride.forcedOpen("repair", Duration.ofHours(1))));
         }
         await(operator.closeAsync());
-        pass(Duration.ofMinutes(30));
+        pass(30 * 60);
 
         assertThat(states).endsWith(State.OPEN);
         assertThat(client.circuitBreaker("held")).isSameAs(held);
@@ -98,14 +89,14 @@ final class BreakerNamesTest extends RecipeContract {
     @Test
     void anotherClientDeletesTheEntriesOfOneThatIsGone() {
         Quorate gone = open("gone");
-        call(CircuitBreaker.of(gone, "retired", SENSITIVE), false);
-        pass(Duration.ofSeconds(7));
+        call(CircuitBreaker.of(gone, "retired", SENSITIVE), 1, false);
+        pass(7);
         await(gone.closeAsync());
-        assertThat(keys()).contains(Key.of("/breakers/retired/state"));
+        assertThat(keys()).contains(Key.of("/breakers/retired"));
 
         open("next").circuitBreaker("other");
 
-        pass(Duration.ofMinutes(6));
+        pass(2 * 60);
         assertThat(keys()).isEmpty();
     }
 
@@ -117,26 +108,54 @@ final class BreakerNamesTest extends RecipeContract {
                 SENSITIVE.toBuilder()
                         .waitDurationInOpenState(Duration.ofHours(1))
                         .build());
-        call(breaker, false);
+        call(breaker, 1, false);
 
-        pass(Duration.ofMinutes(59));
+        pass(59 * 60);
 
         assertThat(breaker.tryAcquirePermission()).isEmpty();
     }
 
     @Test
-    void breakerThatOpenedAloneClosesBeforeItIsForgotten() {
-        CircuitBreaker breaker = CircuitBreaker.of(
-                open("a"),
-                "payments",
-                SENSITIVE.toBuilder().minimumVotingInstances(2).build());
-        call(breaker, false);
-        pass(Duration.ofMinutes(9));
-        assertThat(breaker.state()).isEqualTo(State.HALF_OPEN);
+    void unusedOpenBreakerClosesAndWithdrawsItsReport() {
+        CircuitBreaker breaker = CircuitBreaker.of(open("a"), NAME, SENSITIVE);
+        call(breaker, 1, false);
+        pass(295);
+        assertThat(breaker.state()).isEqualTo(State.OPEN);
+        assertThat(reports()).hasSize(1);
 
-        pass(Duration.ofMinutes(2));
+        pass(10);
 
         assertThat(breaker.state()).isEqualTo(State.CLOSED);
+        assertThat(reports()).isEmpty();
+    }
+
+    @Test
+    void newInstanceIsClosedAndWritesNothing() {
+        CircuitBreaker breaker = breaker();
+        pass(3);
+
+        assertThat(breaker.state()).isEqualTo(State.CLOSED);
+        assertThat(keys()).isEmpty();
+    }
+
+    @Test
+    void limitOfReportsIsLoggedOnceAndHoldsPerSession() {
+        Quorate client = open("crawler");
+        await(CircuitBreaker.connect(client));
+        assertThat(logOf(() -> {
+                    for (int host = 0; host < 210; host++) {
+                        call(CircuitBreaker.of(client, "hosts/" + host, SENSITIVE), 1, false);
+                    }
+                    pass(3);
+                }))
+                .filteredOn(line -> line.contains("limit of 200"))
+                .hasSize(1);
+        List<Key> before = reports();
+
+        fixture().expire(session(client));
+        pass(5);
+
+        assertThat(reports()).hasSize(200).doesNotContainAnyElementsOf(before);
     }
 
     @Test
@@ -158,23 +177,5 @@ final class BreakerNamesTest extends RecipeContract {
         assertThat(texts.stream().map(CircuitBreaker::nameFor).map(client::circuitBreaker))
                 .doesNotHaveDuplicates()
                 .contains(client.circuitBreaker("a/b"));
-    }
-
-    private static void call(CircuitBreaker breaker, boolean succeeds) {
-        if (succeeds) {
-            breaker.acquirePermission().onSuccess();
-        } else {
-            breaker.acquirePermission().onError(new IOException("the host is down"));
-        }
-    }
-
-    private List<Key> keys() {
-        return model.service().keys().stream()
-                .filter(key -> key.startsWith(CircuitBreaker.ROOT) && !key.equals(CircuitBreaker.ROOT))
-                .toList();
-    }
-
-    private void pass(Duration time) {
-        model.time().advance(time);
     }
 }

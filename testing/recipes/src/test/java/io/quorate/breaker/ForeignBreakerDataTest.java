@@ -1,135 +1,91 @@
 package io.quorate.breaker;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
-import io.quorate.Quorate;
-import io.quorate.spi.Session;
-import io.quorate.spi.testing.ModelFixture;
-import java.io.IOException;
-import java.time.Duration;
+import io.quorate.Watcher;
+import io.quorate.breaker.CircuitBreaker.CallCounts;
+import io.quorate.breaker.CircuitBreaker.State;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Data of other programs and of newer versions below a breaker: instances decide alone, or leave it out of their
- * counts.
- */
-final class ForeignBreakerDataTest {
+/** Data of other programs and of newer versions below a breaker neither stops it nor opens it. */
+final class ForeignBreakerDataTest extends BreakerModel {
 
-    private static final Key ROOT = Key.of("/breakers/payments");
-    private static final Key STATE = ROOT.child("state");
+    private static final Report OPEN = new Report("peer", State.OPEN, new RecentCalls(new CallCounts(9, 9, 0), 9), 3);
 
-    private final ModelFixture model = new ModelFixture(1, Duration.ofMillis(3));
-    private final Quorate client = model.await(Quorate.builder()
-            .sessionTimeout(model.sessionTimeout())
-            .callbackExecutor(model.time().newEventLoop("callbacks"))
-            .openAsync(model.backend()));
-    private final Session session = model.await(client.context().session());
-    private final CircuitBreaker breaker = client.circuitBreaker("payments");
+    /** Damages each line of each format in turn, and gives each number extreme values. */
+    static Stream<String> values() {
+        List<String> extremes = List.of("=", "=-1", "=999999999999999", "=9223372036854775807", "=1" + "0".repeat(20));
+        Stream<String> reports = variants(OPEN.encode().utf8(), extremes);
+        Stream<String> overrides = variants(
+                        new StoredOverride(REPAIR, 0).encode().utf8(), extremes)
+                .map(text -> text.replace("FORCED_OPEN", "MELTED"));
+        return Stream.concat(
+                Stream.of("", "quorate breaker override 2\nmode=FORCED_OPEN"), Stream.concat(reports, overrides));
+    }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "hello",
-                "quorate breaker 2\nstate=CLOSED\nepoch=1\noverrides=0",
-                "quorate breaker 1",
-                "quorate breaker 1\nstate=MELTED\nepoch=1\noverrides=0",
-                "quorate breaker 1\nstate=OPEN\nepoch=1\nround=4294967290\noverrides=0",
-                "quorate breaker 1\nstate=OPEN\nepoch=1\nround=99999999999999999999\noverrides=0",
-                "quorate breaker 1\nstate=CLOSED\nepoch=9223372036854775807\noverrides=0",
-                "quorate breaker 1\nstate=CLOSED\nepoch=1\noverrides=-1",
-                "quorate breaker 1\nstate=CLOSED\nepoch=1\noverrides=1\noverride=HALF\n"
-                        + "atMillis=0\nreason=x\ntimeToLiveMillis=5",
-                "quorate breaker 1\nstate=CLOSED\nepoch=1\noverrides=1\noverride=DISABLED\nreason=\n"
-                        + "atMillis=0\ntimeToLiveMillis=5",
-                "quorate breaker 1\nstate=CLOSED\nepoch=1\noverrides=1\noverride=DISABLED\nreason=x\n"
-                        + "atMillis=0\ntimeToLiveMillis=9223372036854775807"
-            })
-    void instanceDecidesAloneUntilTheStateIsUnderstood(String state) {
-        fail(20);
-        model.eventually(() -> isOpenBy(CircuitBreaker.Authority.CLUSTER), "the state is open for all");
-        model.await(
-                session.commit(Commit.builder().update(STATE, Bytes.utf8(state)).build()));
-        model.eventually(
-                () -> breaker.view().authority() == CircuitBreaker.Authority.DETACHED, "the instance decides alone");
-
-        assertThatThrownBy(() -> model.await(breaker.clearOverrideAsync()))
-                .isInstanceOf(BackendUnavailableException.class)
-                .hasMessageContaining("nothing was changed");
-        succeedUntilClosed();
-        model.await(session.commit(Commit.builder().delete(STATE).build()));
-        opensForAll();
-        close();
+    private static Stream<String> variants(String valid, List<String> extremes) {
+        return valid.lines()
+                .flatMap(line -> extremes.stream().map(value -> valid.replace(line, line.split("=", -1)[0] + value)))
+                .distinct();
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "windows/x",
-                "windows/x/y",
-                "permits/x",
-                "permits/",
-                "permits/0-0",
-                "permits/2-x",
-                "permits/2-99999999999999999999",
-                "state/child",
-                "foreign/x"
-            })
-    void foreignEntryDoesNotKeepABreakerFromItsWork(String place) {
-        String counts = "calls=999999999999999999\nfailures=999999999999999999\nslow=0\nstreak=0\npauseSeconds=1";
-        for (int i = 0; i < 12; i++) {
-            model.await(session.commit(Commit.builder()
-                    .create(ROOT.resolve(place + i), Bytes.utf8("quorate breaker window 1\nepoch=0\n" + counts))
-                    .build()));
+    @MethodSource("values")
+    void breakerWorksBesideForeignEntries(String value) {
+        CircuitBreaker breaker = breaker();
+        for (String place : List.of("override", "instances/x", "instances/y", "instances/x/y", "state")) {
+            write(ROOT.resolve(place), Bytes.utf8(value));
         }
-        model.time().advance(Duration.ofSeconds(3));
-        assertThat(breaker.view().state()).isEqualTo(CircuitBreaker.State.CLOSED);
-
-        opensForAll();
-        succeedUntilClosed();
-        assertThat(breaker.view().authority()).isEqualTo(CircuitBreaker.Authority.CLUSTER);
-        close();
-    }
-
-    private void opensForAll() {
-        model.eventually(
-                () -> {
-                    fail(1);
-                    return isOpenBy(CircuitBreaker.Authority.CLUSTER);
-                },
-                "the breaker opens for all");
-    }
-
-    private boolean isOpenBy(CircuitBreaker.Authority authority) {
-        return breaker.view().state() == CircuitBreaker.State.OPEN
-                && breaker.view().authority() == authority;
-    }
-
-    private void fail(int times) {
-        for (int i = 0; i < times; i++) {
-            breaker.tryAcquirePermission().ifPresent(permission -> permission.onError(new IOException("down")));
+        pass(100);
+        assertThat(call(breaker, 20, true)).isEqualTo(20);
+        assertThat(call(breaker, 20, false)).isEqualTo(10);
+        for (int second = 0; second < 40; second++) {
+            call(breaker, 1, second >= 15);
+            pass(1);
         }
+
+        assertThat(breaker.state()).isEqualTo(State.CLOSED);
+        assertThat(instances()).anyMatch(seen -> seen.name().equals("a") && seen.state() == State.CLOSED);
+        assertThat(valueOf(peer(), OVERRIDE)).as("left for its version").hasValue(Bytes.utf8(value));
+        await(breaker.overrideAsync(REPAIR));
+        eventually(() -> breaker.state() == State.OPEN, "an operator can replace it");
     }
 
-    private void succeedUntilClosed() {
-        model.eventually(
-                () -> {
-                    breaker.tryAcquirePermission().ifPresent(CircuitBreaker.Permission::onSuccess);
-                    return breaker.view().state() == CircuitBreaker.State.CLOSED
-                            && breaker.view().authority() != CircuitBreaker.Authority.INSTANCE;
-                },
-                "the breaker closes");
+    @Test
+    void instanceRepairsItsOwnReport() {
+        call(breaker(), 20, false);
+        settle();
+        Key own = reports().get(0);
+
+        await(peer().commitAsync(
+                        Commit.builder().update(own, Bytes.utf8("hello")).build()));
+        pass(2);
+
+        assertThat(instances()).map(BreakerSnapshot.Instance::state).containsExactly(State.OPEN);
     }
 
-    private void close() {
-        model.await(client.closeAsync());
-        assertThat(model.time().uncaught()).isEmpty();
-        model.close();
+    @Test
+    void operatorSeesForeignNamesEscaped() {
+        write(ROOT.resolve("instances/x"), new Report("a\nb", State.OPEN, OPEN.calls(), 0).encode());
+
+        assertThat(instances())
+                .containsExactly(new BreakerSnapshot.Instance(
+                        "a\\u000ab", State.OPEN, OPEN.calls().counts()));
+    }
+
+    private List<BreakerSnapshot.Instance> instances() {
+        Watcher<SortedMap<String, BreakerSnapshot>> all = CircuitBreaker.watchAll(peer());
+        eventually(all::isConnected, "the operator has the entries");
+        return all.current().values().stream()
+                .flatMap(snapshot -> snapshot.instances().stream())
+                .toList();
     }
 }

@@ -41,6 +41,7 @@ final class GuardedBackendLateAnswersTest {
         private final TamperedBackend backend;
         private final GuardedBackend guard;
         private boolean healthy = true;
+        private int changes;
 
         Run(long seed) {
             this.seed = seed;
@@ -48,17 +49,18 @@ final class GuardedBackendLateAnswersTest {
             this.random = model.time().random();
             this.backend = new TamperedBackend(model.backend());
             this.guard = GuardedBackend.around(backend, CONFIG, model.time().ticker());
+            guard.onChange(change -> changes += change.from() == change.to() ? 0 : 1, Runnable::run);
             backend.answerWith(() -> answer(Optional.empty()));
             backend.describeWith(view -> answer(view));
         }
 
         /** Answers after a time; a healthy backend is quick. */
         private <T> CompletableFuture<T> answer(T good) {
-            long circuitState = guard.view().epoch();
+            int askedAfter = changes;
             Duration time = Duration.ofMillis(random.nextInt(healthy ? 100 : 30_000));
             CompletableFuture<T> answer = new CompletableFuture<>();
             model.time().after(time, () -> {
-                boolean late = guard.view().epoch() != circuitState;
+                boolean late = changes != askedAfter;
                 if (late != healthy) {
                     answer.complete(good);
                 } else {
@@ -71,7 +73,7 @@ final class GuardedBackendLateAnswersTest {
         void play() {
             Session session = model.await(guard.open(model.options("tester")));
             operate(session, Duration.ofSeconds(random.nextInt(12)));
-            assertThat(guard.view().epoch()).isZero();
+            assertThat(changes).isZero();
             healthy = false;
             while (guard.view().state() == CircuitBreaker.State.CLOSED) {
                 operate(session, Duration.ofMillis(100));
@@ -87,13 +89,13 @@ final class GuardedBackendLateAnswersTest {
             while (guard.view().state() != CircuitBreaker.State.CLOSED) {
                 operate(session, Duration.ofMillis(100));
             }
-            long epoch = guard.view().epoch();
+            int before = changes;
             operate(session, Duration.ofSeconds(40));
-            assertThat(guard.view().epoch())
+            assertThat(changes)
                     .as(
                             "seed %d, the backend is healthy: %s",
                             seed, guard.view().reason())
-                    .isEqualTo(epoch);
+                    .isEqualTo(before);
             assertThat(guard.view().members().map(BackendView::members).map(List::size))
                     .contains(1);
             guard.close();

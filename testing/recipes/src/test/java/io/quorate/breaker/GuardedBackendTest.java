@@ -33,6 +33,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A guarded backend refuses new work while its backend is unhealthy, and recovers by itself. */
 final class GuardedBackendTest {
@@ -41,9 +43,9 @@ final class GuardedBackendTest {
     private static final Key QUEUE = Key.of("/queue");
     private static final GuardedBackendOptions CONFIG =
             GuardedBackendOptions.builder().name("store").build();
-    private static final Duration SLOW = CONFIG.slowCallDurationThreshold();
+    private static final Duration SLOW = CONFIG.circuit().slowCallDurationThreshold();
     private static final Duration LOOK = CONFIG.describeInterval();
-    private static final Duration OPEN = CONFIG.waitDurationInOpenState();
+    private static final Duration OPEN = CONFIG.circuit().waitDurationInOpenState();
 
     private final ModelFixture model = new ModelFixture(1, Duration.ZERO);
     private final TamperedBackend backend = new TamperedBackend(model.backend());
@@ -75,36 +77,11 @@ final class GuardedBackendTest {
         assertThat(guard.view().reason()).isEqualTo("of 20 operations 20 failed and 0 were slow");
     }
 
-    @Test
-    void fewFailuresAmongManySuccessesDoNotOpenIt() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void operationsThatAnswerTooLateOpenIt(boolean callerGivesUp) {
         Session session = open();
-        readTimes(session, 30);
-        pass(Duration.ofMillis(500));
-        backend.answerWith(GuardedBackendTest::unavailable);
-
-        readTimes(session, 29);
-        assertThat(state()).isEqualTo(CircuitBreaker.State.CLOSED);
-        readTimes(session, 1);
-        assertThat(state()).isEqualTo(CircuitBreaker.State.OPEN);
-    }
-
-    @Test
-    void failuresThatAreOlderThanTheWindowDoNotCount() {
-        Session session = open();
-        backend.answerWith(GuardedBackendTest::unavailable);
-        readTimes(session, 19);
-        pass(CONFIG.rollingWindow());
-
-        readTimes(session, 19);
-
-        assertThat(state()).isEqualTo(CircuitBreaker.State.CLOSED);
-        assertThat(guard.view().window()).isEqualTo(new CircuitBreaker.CallCounts(19, 19, 0));
-    }
-
-    @Test
-    void operationsThatAnswerTooLateOpenIt() {
-        Session session = open();
-        backend.answerWith(() -> answerAfter(SLOW));
+        backend.answerWith(() -> endAfter(SLOW, callerGivesUp));
         readTimes(session, 20);
         pass(SLOW.minusMillis(1));
         assertThat(state()).isEqualTo(CircuitBreaker.State.CLOSED);
@@ -169,7 +146,7 @@ final class GuardedBackendTest {
             pass(LOOK);
         }
 
-        assertThat(guard.view().epoch()).isZero();
+        assertThat(guard.view().reason()).isEqualTo("nothing is wrong");
     }
 
     // ---------------------------------------------------------------- while it is open
@@ -301,7 +278,6 @@ final class GuardedBackendTest {
         pass(Duration.ofSeconds(1));
 
         assertThat(state()).isEqualTo(CircuitBreaker.State.CLOSED);
-        assertThat(guard.view().epoch()).isEqualTo(3);
         assertThat(guard.view().window()).isEqualTo(CircuitBreaker.CallCounts.NONE);
         assertThat(await(session.get(KEY, Read.LATEST))).isEmpty();
     }
@@ -361,6 +337,7 @@ final class GuardedBackendTest {
         assertThat(state()).isEqualTo(CircuitBreaker.State.OPEN);
 
         CompletableFuture<Optional<Entry>> refused = session.get(KEY, Read.ANY);
+        pass(Duration.ofMillis(500));
 
         assertThat(refused).isCompletedExceptionally();
         assertThat(state()).isEqualTo(CircuitBreaker.State.HALF_OPEN);
@@ -408,12 +385,12 @@ final class GuardedBackendTest {
         pass(OPEN.plusSeconds(1));
 
         assertThat(received)
-                .extracting("family", "from", "to", "epoch")
+                .extracting("family", "from", "to")
                 .containsExactly(
-                        tuple("store", CircuitBreaker.State.CLOSED, CircuitBreaker.State.CLOSED, 0L),
-                        tuple("store", CircuitBreaker.State.CLOSED, CircuitBreaker.State.OPEN, 1L),
-                        tuple("store", CircuitBreaker.State.OPEN, CircuitBreaker.State.HALF_OPEN, 2L),
-                        tuple("store", CircuitBreaker.State.HALF_OPEN, CircuitBreaker.State.CLOSED, 3L));
+                        tuple("store", CircuitBreaker.State.CLOSED, CircuitBreaker.State.CLOSED),
+                        tuple("store", CircuitBreaker.State.CLOSED, CircuitBreaker.State.OPEN),
+                        tuple("store", CircuitBreaker.State.OPEN, CircuitBreaker.State.HALF_OPEN),
+                        tuple("store", CircuitBreaker.State.HALF_OPEN, CircuitBreaker.State.CLOSED));
     }
 
     @Test
@@ -454,7 +431,7 @@ final class GuardedBackendTest {
         pending.forEach(answer -> answer.completeExceptionally(new OutcomeUnknownException("closed", null)));
 
         assertThat(pending).hasSize(20);
-        assertThat(guard.view().epoch()).isZero();
+        assertThat(guard.view().reason()).isEqualTo("nothing is wrong");
     }
 
     @Test
@@ -504,7 +481,7 @@ final class GuardedBackendTest {
     /** Has operations fail until the guard opens. */
     private void fail(Session session) {
         backend.answerWith(GuardedBackendTest::unavailable);
-        readTimes(session, CONFIG.minimumNumberOfCalls());
+        readTimes(session, CONFIG.circuit().minimumNumberOfCalls());
         assertThat(state()).isEqualTo(CircuitBreaker.State.OPEN);
     }
 
@@ -544,9 +521,9 @@ final class GuardedBackendTest {
         return CompletableFuture.failedFuture(new BackendUnavailableException("tampered with", null));
     }
 
-    private CompletableFuture<?> answerAfter(Duration delay) {
+    private CompletableFuture<?> endAfter(Duration delay, boolean isCancelled) {
         CompletableFuture<Optional<Entry>> answer = new CompletableFuture<>();
-        model.time().after(delay, () -> answer.complete(Optional.empty()));
+        model.time().after(delay, isCancelled ? () -> answer.cancel(false) : () -> answer.complete(Optional.empty()));
         return answer;
     }
 

@@ -169,39 +169,22 @@ final class RefusedRequestsTest extends RecipeContract {
     }
 
     @Test
-    void disabledBreakerRemovesItsCallsAfterTheLimit() {
+    void breakerWorksAtTheLimitAndReportsAfterIt() {
         Limited limited = new Limited(Kind.OPERATIONS);
         CircuitBreaker breaker = limited.client.circuitBreaker(NAME);
-        passSeconds(1);
-        breaker.acquirePermission().onSuccess();
-        eventually(() -> fixture().audit().sessionEntries() == 1, "the calls are published");
         passSeconds(1);
         Subscription reached = limited.reach(0);
-        breaker.reconfigure(breaker.options().toBuilder().enabled(false).build());
-        passSeconds(1);
-
-        reached.close();
-
-        eventually(() -> fixture().audit().sessionEntries() == 0, "the calls are removed");
-    }
-
-    @Test
-    void openBreakerClosesAlthoughTheBackendRefusesItsCommits() {
-        Limited limited = new Limited(Kind.OPERATIONS);
-        CircuitBreaker breaker = limited.client.circuitBreaker(NAME);
         breaker.transitionTo(CircuitBreaker.State.OPEN);
-        eventually(() -> breaker.view().epoch() == 1, "the breaker is open for all");
-        Subscription reached = limited.reach(0);
 
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < 10; i++) {
             breaker.tryAcquirePermission().ifPresent(CircuitBreaker.Permission::onSuccess);
             passSeconds(1);
         }
 
         assertThat(breaker.state()).isEqualTo(CircuitBreaker.State.CLOSED);
-        assertThat(breaker.view().authority()).isEqualTo(CircuitBreaker.Authority.DETACHED);
+        assertThat(fixture().audit().sessionEntries()).isZero();
         reached.close();
-        eventually(() -> breaker.view().authority() == CircuitBreaker.Authority.CLUSTER, "it is shared again");
+        eventually(() -> fixture().audit().sessionEntries() == 1, "the report is published");
     }
 
     @Test

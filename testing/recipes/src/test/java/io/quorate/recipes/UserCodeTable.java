@@ -486,7 +486,7 @@ final class UserCodeTable {
         CircuitBreaker breaker = user.client.circuitBreaker(NAME);
         breaker.reconfigure(options.consecutiveFailureThreshold(1)
                 .minimumNumberOfCalls(1)
-                .minimumVotingInstances(1)
+                .recordCancellations(true)
                 .build());
         user.pass(1);
         return breaker;

@@ -42,7 +42,7 @@ final class BreakerCommand implements Runnable {
 
     @Command(
             description =
-                    "Lists the breakers that have calls or were open lately. The exit status is 1 if one rejects calls.")
+                    "Lists the breakers with recent calls or an override. The exit status is 1 unless all are closed.")
     int list() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             List<Map<String, Object>> rows = new ArrayList<>();
@@ -50,8 +50,10 @@ final class BreakerCommand implements Runnable {
                 Map<String, Object> row = new LinkedHashMap<>();
                 row.put("name", name);
                 row.put("state", state(breaker));
-                CallCounts all = breaker.windows().stream()
-                        .map(BreakerSnapshot.Window::calls)
+                row.put("instances", breaker.instances().size());
+                row.put("open", breaker.openInstances().size());
+                CallCounts all = breaker.instances().stream()
+                        .map(BreakerSnapshot.Instance::calls)
                         .reduce(CallCounts.NONE, CallCounts::plus);
                 row.putAll(counts(all));
                 rows.add(row);
@@ -62,9 +64,11 @@ final class BreakerCommand implements Runnable {
     }
 
     private static String state(BreakerSnapshot breaker) {
+        int open = breaker.openInstances().size();
+        String ofInstances = open < breaker.instances().size() ? "partly-open" : "open";
         return breaker.overrideAt(Instant.now())
                 .map(override -> name(override.mode()))
-                .orElseGet(() -> breaker.openAlone().isEmpty() ? name(breaker.state()) : "partly-open");
+                .orElse(open == 0 ? "closed" : ofInstances);
     }
 
     private static String name(Enum<?> constant) {
@@ -79,20 +83,23 @@ final class BreakerCommand implements Runnable {
         return row;
     }
 
-    @Command(description = "Shows why a breaker rejects calls: the override, or the calls of each instance.")
+    @Command(description = "Shows why a breaker rejects calls: the override, or the state of each instance.")
     int show(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             Map<String, BreakerSnapshot> all = Queues.read(quorate.admin().watchCircuitBreakers());
             BreakerSnapshot breaker = all.get(name);
             if (breaker == null) {
                 throw new IllegalArgumentException(
-                        "'" + name + "' has no calls and was not open lately; see quorate breaker list"
+                        "'" + name + "' has no recent calls and no override; see quorate breaker list"
                                 + Names.hint(name, all.keySet()));
             }
             Map<String, Object> item = new LinkedHashMap<>();
             item.put("state", state(breaker));
-            if (!breaker.openAlone().isEmpty()) {
-                item.put("open on", String.join(", ", breaker.openAlone()));
+            if (!breaker.openInstances().isEmpty()) {
+                item.put(
+                        "open on",
+                        breaker.openInstances().size() + " of "
+                                + breaker.instances().size() + " instances");
             }
             breaker.overrideAt(Instant.now()).ifPresent(override -> {
                 item.put("because", override.reason());
@@ -100,12 +107,13 @@ final class BreakerCommand implements Runnable {
                 item.put("until", breaker.overrideEndsAt().orElseThrow());
             });
             item.put(
-                    "calls",
-                    breaker.windows().stream()
-                            .map(window -> {
+                    "instances",
+                    breaker.instances().stream()
+                            .map(instance -> {
                                 Map<String, Object> row = new LinkedHashMap<>();
-                                row.put("instance", window.instance());
-                                row.putAll(counts(window.calls()));
+                                row.put("instance", instance.name());
+                                row.put("state", name(instance.state()));
+                                row.putAll(counts(instance.calls()));
                                 return row;
                             })
                             .toList());

@@ -12,7 +12,6 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
-import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
@@ -35,9 +34,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.AutoClose;
@@ -411,7 +407,7 @@ final class CommandTableTest {
     void expiredOverrideIsNeitherShownNorCleared() throws InterruptedException {
         Quorate client = backends.closeLater(Quorate.open(backend));
         run(0, in("/", "breaker override payments forced-open --new --reason old"));
-        Key key = Key.of("/breakers/payments/state");
+        Key key = Key.of("/breakers/payments/override");
         String stored = new String(
                 client.get(key).orElseThrow().optionalValue().orElseThrow().toByteArray(), UTF_8);
         client.commit(Commit.builder()
@@ -423,27 +419,27 @@ final class CommandTableTest {
     }
 
     @Test
-    void breakerThatIsOpenOnOneInstanceIsShown() throws InterruptedException {
-        Quorate client =
+    void openInstancesOfABreakerAreCountedAndNamed() throws InterruptedException {
+        Quorate first =
                 backends.closeLater(Quorate.builder().ownerName("shop-1").open(backend));
-        CircuitBreaker breaker = CircuitBreaker.of(
-                client,
-                "payments",
-                CircuitBreakerOptions.builder().minimumVotingInstances(2).build());
-        // An instance without calls withdraws its window.
-        ScheduledExecutorService caller = Executors.newSingleThreadScheduledExecutor();
-        backends.<AutoCloseable>closeLater(caller::shutdownNow);
-        caller.scheduleWithFixedDelay(
-                () -> breaker.tryAcquirePermission().ifPresent(call -> call.onError(new IOException("refused"))),
-                0,
-                10,
-                TimeUnit.MILLISECONDS);
+        Quorate second =
+                backends.closeLater(Quorate.builder().ownerName("shop-2").open(backend));
+        first.circuitBreaker("payments").transitionTo(CircuitBreaker.State.OPEN);
+        second.circuitBreaker("payments").acquirePermission().onSuccess();
         OperatedShop.await(
-                client.admin().watchCircuitBreakers(),
-                all -> all.values().stream().anyMatch(each -> !each.openAlone().isEmpty()));
+                first.admin().watchCircuitBreakers(),
+                all -> all.values().stream().anyMatch(each -> each.instances().size() == 2));
 
-        assertThat(run(1, in("/", "breaker list")).out()).contains("partly-open");
-        assertThat(run(0, in("/", "breaker show payments")).out()).contains("open on: shop-1");
+        assertThat(run(1, in("/", "breaker list")).out()).containsPattern("payments +partly-open +2 +1 +1 +0 +0");
+        assertThat(run(0, in("/", "breaker show payments")).out())
+                .contains("open on: 1 of 2 instances", "shop-1    open ", "shop-2    closed ");
+
+        second.circuitBreaker("payments").transitionTo(CircuitBreaker.State.OPEN);
+        OperatedShop.await(
+                first.admin().watchCircuitBreakers(),
+                all -> all.values().stream()
+                        .anyMatch(each -> each.openInstances().size() == 2));
+        assertThat(run(1, in("/", "breaker list")).out()).containsPattern("payments +open +2 +2 ");
     }
 
     @Full

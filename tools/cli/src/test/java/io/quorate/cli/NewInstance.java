@@ -67,8 +67,8 @@ final class NewInstance {
                                 .watchCircuitBreakers()
                                 .await(LIMIT)
                                 .get("post"))
-                        .windows())
-                .extracting(BreakerSnapshot.Window::calls)
+                        .instances())
+                .extracting(BreakerSnapshot.Instance::calls)
                 .containsExactly(new CircuitBreaker.CallCounts(1, 1, 0));
         // The old instance is the other party.
         DistributedBarrier.of(client, "pair", 2).enter(LIMIT).close();

@@ -218,9 +218,7 @@ final class OldInstance implements AutoCloseable {
     private void useBreakers() throws InterruptedException {
         client.circuitBreaker("bank")
                 .override(CircuitBreaker.ManualOverride.forcedOpen("maintenance", Duration.ofDays(36_500)));
-        CircuitBreaker post = client.circuitBreaker("post");
-        until(() -> post.view().authority() == CircuitBreaker.Authority.CLUSTER);
-        post.acquirePermission().onError(new IOException("refused"));
+        client.circuitBreaker("post").acquirePermission().onError(new IOException("refused"));
         client.admin().watchCircuitBreakers().await(all -> all.containsKey("post"), LIMIT);
     }
 

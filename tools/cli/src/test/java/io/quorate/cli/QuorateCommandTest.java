@@ -325,7 +325,7 @@ final class QuorateCommandTest {
             breakers.await(all -> all.containsKey("payments"), WAIT_LIMIT);
         }
         assertThat(runHere("breaker", "list")).isZero();
-        assertThat(out).contains("payments  closed  1      0       0");
+        assertThat(out).contains("payments  closed  1          0     1      0       0");
 
         assertThat(runHere("breaker", "override", "payments", "forced-open", "--for", "5m", "--reason", "fraud"))
                 .isZero();

@@ -361,20 +361,14 @@ final class Sections {
         Optional<String> problem(BreakerSnapshot breaker) {
             return breaker.overrideAt(Instant.now())
                     .map(override -> "overridden: " + override.reason())
-                    .or(() -> breaker.state() == CircuitBreaker.State.CLOSED
-                            ? breaker.openAlone().stream()
-                                    .findFirst()
-                                    .map(instance -> instance + " rejects calls by itself")
-                            : Optional.of(
-                                    breaker.state() == CircuitBreaker.State.OPEN
-                                            ? "calls are rejected"
-                                            : "only a few calls pass"));
+                    .or(() ->
+                            breaker.openInstances().stream().findFirst().map(instance -> instance + " rejects calls"));
         }
 
         @Override
         void row(BreakerSnapshot breaker, Map<String, Object> row) {
-            row.put("state", breaker.state().name());
-            row.put("openAlone", breaker.openAlone().size());
+            row.put("active", breaker.instances().size());
+            row.put("open", breaker.openInstances().size());
             breaker.overrideAt(Instant.now())
                     .ifPresent(override -> row.put(
                             "override",
@@ -382,8 +376,8 @@ final class Sections {
                                     "mode", override.mode().name(),
                                     "reason", override.reason(),
                                     "forMillis", override.timeToLive().toMillis())));
-            CircuitBreaker.CallCounts all = breaker.windows().stream()
-                    .map(BreakerSnapshot.Window::calls)
+            CircuitBreaker.CallCounts all = breaker.instances().stream()
+                    .map(BreakerSnapshot.Instance::calls)
                     .reduce(CircuitBreaker.CallCounts.NONE, CircuitBreaker.CallCounts::plus);
             row.putAll(counts(all));
         }
@@ -395,12 +389,13 @@ final class Sections {
         @Override
         void details(String name, BreakerSnapshot breaker, Map<String, Object> item) {
             item.put(
-                    "windows",
-                    breaker.windows().stream()
+                    "instances",
+                    breaker.instances().stream()
                             .limit(MOST)
-                            .map(window -> {
-                                Map<String, Object> fields = new LinkedHashMap<>(counts(window.calls()));
-                                fields.put("instance", window.instance());
+                            .map(instance -> {
+                                Map<String, Object> fields = new LinkedHashMap<>(counts(instance.calls()));
+                                fields.put("name", instance.name());
+                                fields.put("state", instance.state().name());
                                 return fields;
                             })
                             .toList());

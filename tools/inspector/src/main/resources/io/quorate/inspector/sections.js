@@ -52,7 +52,8 @@ const STATES = { CLOSED: ['good', 'calls pass'], HALF_OPEN: ['busy', 'tests the 
 const MODES = { FORCED_OPEN: 'All calls are rejected', DISABLED: 'All calls pass', METRICS_ONLY: 'All calls pass and are counted' };
 
 function BreakerRow({ row, spark }) {
-  const [tone, text] = row.openAlone > 0 ? ['busy', 'open on ' + plural(row.openAlone, 'instance', 'instances')] : STATES[row.state] || ['', row.state];
+  const [tone, text] = row.open === 0 ? STATES.CLOSED
+    : [row.open < row.active ? 'busy' : 'bad', `open on ${number(row.open)} of ${plural(row.active, 'instance', 'instances')}`];
   return html`
     <td class="name">${row.name}</td>
     <td>${row.override ? html`<${Badge} tone="bad">overridden<//> <span class="soft">${row.override.reason}</span>` : html`<${Badge} tone=${tone}>${text}<//>`}</td>
@@ -205,10 +206,7 @@ function GroupDetails({ item }) {
 function BreakerDetails({ item, act }) {
   const { name, override } = item;
   const button = (action, title, text) => html`<button onClick=${() => act({ action, name, title, text })}>${title}</button> `;
-  const about = {
-    OPEN: 'The calls below opened it. After a pause it lets a few calls through, and closes if they succeed.',
-    HALF_OPEN: 'It lets a few calls through, and closes if they succeed.',
-  }[item.state];
+  const about = item.open > 0 && 'An open instance tests the service from time to time, and closes if its calls succeed.';
   return html`
     ${override ? html`<p>${MODES[override.mode]}, for at most ${duration(override.forMillis)} since the override began.</p>` : about && html`<p>${about}</p>`}
     ${act && html`<p class="buttons">
@@ -216,10 +214,11 @@ function BreakerDetails({ item, act }) {
       ${button('disable', 'Let all calls pass', 'All instances let calls pass for an hour, or until the override ends.')}
       ${override && button('clear', 'End the override', 'The breaker decides by itself again.')}</p>`}
     <h3>Calls of each instance</h3>
-    ${item.windows.length === 0 && html`<p class="soft">None in the latest window.</p>`}
-    <ul class="plain">${item.windows.map((each) => html`<li key=${each.instance}>
-      <div class="line"><strong>${each.instance}</strong><span class="number">
+    ${item.instances.length === 0 && html`<p class="soft">None in the last five minutes.</p>`}
+    <ul class="plain">${item.instances.map((each, index) => html`<li key=${index}>
+      <div class="line"><strong>${each.name}</strong><span class="number">
         <progress class="failures" value=${each.failures} max=${Math.max(1, each.calls)}></progress> ${number(each.failures)} of ${number(each.calls)} failed</span></div>
+      ${each.state !== 'CLOSED' && html`<${Badge} tone=${STATES[each.state][0]}>${STATES[each.state][1]}<//> `}
       ${each.slow > 0 && soft(number(each.slow) + ' were slow')}</li>`)}
     </ul>`;
 }

@@ -607,6 +607,9 @@ final class InspectorPageTest {
                     .ignoreException(StaleElementReferenceException.class)
                     .until(() -> hasChart(40) && text().contains("deliveries"));
             look("breakers", 1360, 720, "dark");
+            show("section=CIRCUIT_BREAKER&item=deliveries");
+            awaitText("tbody", "open on 4 of 4 instances");
+            awaitText("aside", "rejects calls");
             resize(390, 640, "light");
             show("section=JOB");
             await().atMost(WAIT_LIMIT).until(() -> text().contains("the supplier does not answer"));

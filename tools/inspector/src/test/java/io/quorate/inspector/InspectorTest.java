@@ -242,10 +242,12 @@ final class InspectorTest {
                     .ifPresent(call -> call.onError(new IOException("refused")));
         }
         await().atMost(WAIT_LIMIT)
-                .until(() -> ask("rows?section=CIRCUIT_BREAKER")
-                                .at("/rows/0/failures")
-                                .asInt()
-                        > 0);
+                .until(() ->
+                        ask("rows?section=CIRCUIT_BREAKER").at("/rows/0/open").asInt() > 0);
+        JsonNode item = ask("rows?section=CIRCUIT_BREAKER&item=payments").get("item");
+        assertThat(item.get("failures").asInt()).isPositive();
+        assertThat(item.at("/instances/0/name").asString()).isEqualTo("ana");
+        assertThat(item.at("/instances/0/state").asString()).isEqualTo("OPEN");
 
         assertThat(act(
                                 token(),

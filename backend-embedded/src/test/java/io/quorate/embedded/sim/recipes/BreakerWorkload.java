@@ -1,69 +1,56 @@
 package io.quorate.embedded.sim.recipes;
 
-import io.quorate.SessionId;
+import io.quorate.Entry;
 import io.quorate.breaker.CircuitBreaker;
+import io.quorate.breaker.CircuitBreaker.State;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.spi.Session;
-import io.quorate.spi.SessionState;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Instances of an application that call a service through one shared breaker. Sometimes the service is down.
+ * Instances of an application that call a service through breakers of one name. Sometimes the service is down, or one
+ * instance cannot reach it.
  *
- * <p>N11: no two instances see different states at one revision, and epochs never decrease while the instance is
- * connected. A local decision ends with the next shared state, and probes have permits. The {@linkplain BreakerTruth
- * committed entries} are consistent. Once the faults have ended and all instances are connected, each breaker closes
- * within {@value #MAX_CALLS_UNTIL_CLOSED} calls. An instance has one vote, however often it restarts.
+ * <p>N11: an instance whose own calls succeed stays closed. Once the faults have ended, each breaker closes within
+ * {@value #MAX_CALLS_UNTIL_CLOSED} calls, even if the report of a killed instance is still there. In the end, each
+ * instance has exactly one report, which says that it is closed.
  */
 final class BreakerWorkload implements Workload {
 
-    private static final String NAME = "payments";
-
-    /** Three seconds of calls: a failed round with its timeout and wait, a tick, and a successful round. */
-    private static final int MAX_CALLS_UNTIL_CLOSED = 200;
+    /** Six seconds of calls: a failed trial with its timeout, the turns of the others, and a successful trial. */
+    private static final int MAX_CALLS_UNTIL_CLOSED = 400;
 
     private final SimulatedEngine engine;
     private final List<Instance> instances = new ArrayList<>();
-    private final Map<Long, String> stateAtRevision = new HashMap<>();
-    private final CircuitBreakerOptions config;
-    private final BreakerTruth truth;
-    /** Whether only the calls of instances with failing code fail. Two instances must then vote for opening. */
+    private final CircuitBreakerOptions options;
+
+    /** Whether the service stays up, and only the first instance cannot reach it. */
     private final boolean serviceIsReliable;
 
-    private final Set<String> failedInstances = new HashSet<>();
     private final Set<String> sightings = new HashSet<>();
-    private @Nullable String firstInstance;
     private boolean serviceIsUp = true;
 
     BreakerWorkload(SimulatedEngine engine) {
         this.engine = engine;
-        int probes = 1 + engine.random().below(3);
         this.serviceIsReliable = engine.random().chance(0.4);
-        this.config = CircuitBreakerOptions.builder()
-                .minimumVotingInstances(serviceIsReliable ? 2 : 0)
-                .failureRateThreshold(serviceIsReliable ? 1 : 50)
+        this.options = CircuitBreakerOptions.builder()
                 .minimumNumberOfCalls(10)
                 .waitDurationInOpenState(Duration.ofMillis(engine.random().between(30, 300)))
                 .probeTimeout(Duration.ofMillis(500))
-                .permittedNumberOfCallsInHalfOpenState(probes)
+                .permittedNumberOfCallsInHalfOpenState(1 + engine.random().below(3))
                 .build();
-        this.truth = new BreakerTruth(engine, NAME, probes);
         changeLater();
     }
 
     private CircuitBreakerOptions optionsOf(int release) {
         return release % 2 == 0
-                ? config
-                : config.toBuilder()
+                ? options
+                : options.toBuilder()
                         .minimumNumberOfCalls(5)
                         .probeTimeout(Duration.ofMillis(200))
                         .build();
@@ -78,160 +65,84 @@ final class BreakerWorkload implements Workload {
         });
     }
 
-    /** A probe that runs. */
-    private record Probe(long epoch, long beganNanos) {}
-
     /** The breaker of one client. */
     private final class Instance {
         private final RecipeClient client;
         private final CircuitBreaker breaker;
-        private long epoch;
-        private boolean isAhead;
-        private boolean hasSeenAState;
+        private boolean hasFailed;
         private int callsUntilClosed;
-
-        /** The last epoch that it saw. */
-        private long lookedAt;
-
-        private final List<Probe> probes = new ArrayList<>();
 
         Instance(RecipeClient client) {
             this.client = client;
             // The simulation must not block.
             CircuitBreaker.connect(client.quorate());
-            this.breaker = CircuitBreaker.of(client.quorate(), NAME, optionsOf(client.release()));
+            this.breaker = CircuitBreaker.of(client.quorate(), "payments", optionsOf(client.release()));
         }
 
         void callLater() {
             client.later(30, () -> {
                 if (!client.isClosing()) {
-                    breaker.tryAcquirePermission().ifPresent(this::call);
-                    checkProgress();
+                    breaker.tryAcquirePermission()
+                            .ifPresent(call -> client.later(15, () -> client.whenNotHanging(() -> answer(call))));
+                    checkState();
                     callLater();
                 }
             });
         }
 
-        private void checkProgress() {
-            boolean counts =
-                    engine.areFaultsOver() && breaker.state() != CircuitBreaker.State.CLOSED && areAllConnected();
+        private void checkState() {
+            State state = breaker.state();
+            if (state != State.CLOSED && !hasFailed) {
+                engine.violated("OwnCallsDecide", client.name() + " opens without a failure: " + breaker.view());
+            }
+            boolean counts = engine.areFaultsOver() && state != State.CLOSED;
             callsUntilClosed = counts ? callsUntilClosed + 1 : 0;
             if (counts) {
-                sightings.add(breaker.state() + " after the faults");
+                sightings.add(state + " after the faults");
             }
             if (callsUntilClosed > MAX_CALLS_UNTIL_CLOSED) {
                 engine.violated("ClosesInTime", client.name() + " does not close: " + breaker.view());
             }
         }
 
-        private void call(CircuitBreaker.Permission permission) {
-            CircuitBreaker.View view = breaker.view();
-            boolean isProbe = view.state() == CircuitBreaker.State.HALF_OPEN
-                    && view.authority() == CircuitBreaker.Authority.CLUSTER;
-            long now = client.quorate().context().ticker().nanos();
-            Probe probe = new Probe(view.epoch(), now);
-            if (isProbe) {
-                // A probe that is overdue has failed, although its code may still run. Others may remove its permit.
-                long timeout = optionsOf(client.release()).probeTimeout().toNanos();
-                probes.removeIf(earlier -> earlier.epoch() != probe.epoch() || now - earlier.beganNanos() >= timeout);
-                probes.add(probe);
-                truth.checkProbes(client, probe.epoch(), probes.size());
-            }
-            client.later(
-                    15,
-                    () -> client.whenNotHanging(() -> {
-                        if (isProbe) {
-                            probes.remove(probe);
-                        }
-                        answer(permission);
-                    }));
-        }
-
-        private void answer(CircuitBreaker.Permission permission) {
-            if (client.random().chance(0.05)) {
-                permission.release();
-            } else if (serviceIsUp && client.userCode() != RecipeClient.UserCode.FAILS && !isBroken()) {
-                permission.onSuccess();
-            } else {
-                failedInstances.add(client.instanceName());
-                permission.onError(new IllegalStateException("the call fails"));
-            }
-        }
-
-        /** Returns whether this is the instance that cannot reach a reliable service, whatever its process. */
-        private boolean isBroken() {
-            return serviceIsReliable
+        private void answer(CircuitBreaker.Permission call) {
+            boolean isCutOff = serviceIsReliable
                     && !engine.areFaultsOver()
-                    && client.instanceName().equals(firstInstance);
+                    && client.instanceName().equals("c1");
+            if (client.random().chance(0.05)) {
+                call.release();
+            } else if (serviceIsUp && client.userCode() != RecipeClient.UserCode.FAILS && !isCutOff) {
+                call.onSuccess();
+            } else {
+                hasFailed = true;
+                call.onError(new IllegalStateException("the call fails"));
+            }
         }
 
-        void look() {
-            CircuitBreaker.View view = breaker.view();
-            // An instance whose probes have succeeded closes before the others, and may then open again by itself.
-            boolean isAlone = view.authority() == CircuitBreaker.Authority.INSTANCE;
-            isAhead = isAlone && (isAhead || view.state() == CircuitBreaker.State.CLOSED);
-            // A new instance probes by itself if the first state that it sees is abandoned.
-            boolean testsFirstState = !hasSeenAState && view.state() == CircuitBreaker.State.HALF_OPEN;
-            hasSeenAState |= view.authority() != CircuitBreaker.Authority.DETACHED;
-            if (isAlone && !isAhead && !testsFirstState && view.epoch() != lookedAt) {
-                engine.violated("SharedStateCounts", client.name() + " decides alone as a new epoch begins: " + view);
+        boolean isWell() {
+            Session session = client.session();
+            if (session == null
+                    || breaker.state() != State.CLOSED
+                    || !breaker.view().isShared()) {
+                return false;
             }
-            lookedAt = view.epoch();
-            if (view.authority() != CircuitBreaker.Authority.CLUSTER) {
-                return;
-            }
-            String seen = view.state() + " in epoch " + view.epoch();
-            if (view.epoch() > 0 && failedInstances.size() < config.minimumVotingInstances()) {
-                engine.violated("OneVoteForEachInstance", "the calls of " + failedInstances + " alone made it " + seen);
-            }
-            String other = stateAtRevision.putIfAbsent(view.revision(), seen);
-            if (other != null && !other.equals(seen)) {
-                engine.violated(
-                        "OneState",
-                        "at revision " + view.revision() + " " + client.name() + " sees " + seen + ", another "
-                                + other);
-            }
-            if (view.epoch() < epoch) {
-                engine.violated("EpochsRise", client.name() + " sees " + seen + " after epoch " + epoch);
-            }
-            epoch = view.epoch();
+            List<Entry> reports = engine.committedBelow(CircuitBreaker.ROOT, engine.committedIndex()).values().stream()
+                    .filter(entry -> entry.isSessionOwned() && session.id().equals(entry.owner()))
+                    .toList();
+            return reports.size() == 1 && reports.get(0).value().utf8().contains("state=CLOSED");
         }
-    }
-
-    /** The permit of a killed instance blocks its slot until the session has expired. */
-    private boolean areAllConnected() {
-        List<SessionId> connected = instances.stream()
-                .map(instance -> instance.client.session())
-                .filter(Objects::nonNull)
-                .filter(session -> session.state() == SessionState.CONNECTED)
-                .map(Session::id)
-                .toList();
-        return connected.size() == instances.size() && !truth.hasOtherOwners(connected);
     }
 
     @Override
     public void join(RecipeClient client) {
-        if (firstInstance == null) {
-            firstInstance = client.instanceName();
-        }
         Instance instance = new Instance(client);
         instances.add(instance);
         instance.callLater();
-        if (instance.isBroken()) {
-            // A failing health check restarts the process, some time after it has published its calls.
-            engine.after(engine.random().between(1_000_000, 2_000_000), () -> {
-                if (instance.isBroken()) {
-                    client.kill();
-                }
-            });
-        }
     }
 
     @Override
     public void check() {
         instances.removeIf(instance -> !instance.client.isAlive());
-        truth.check();
-        instances.stream().filter(instance -> !instance.client.isClosing()).forEach(Instance::look);
     }
 
     @Override
@@ -241,11 +152,7 @@ final class BreakerWorkload implements Workload {
 
     @Override
     public boolean hasProgressed() {
-        return instances.stream().map(instance -> instance.breaker.view()).allMatch(BreakerWorkload::isWell);
-    }
-
-    private static boolean isWell(CircuitBreaker.View view) {
-        return view.state() == CircuitBreaker.State.CLOSED && view.authority() == CircuitBreaker.Authority.CLUSTER;
+        return instances.stream().allMatch(Instance::isWell);
     }
 
     @Override

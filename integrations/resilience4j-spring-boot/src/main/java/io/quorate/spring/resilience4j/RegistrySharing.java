@@ -5,7 +5,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.quorate.Quorate;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.resilience4j.QuorateResilience4j;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -14,7 +14,7 @@ import org.springframework.cloud.circuitbreaker.resilience4j.ReactiveResilience4
 import org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JCircuitBreakerFactory;
 import org.springframework.util.ClassUtils;
 
-/** Replaces each registry with a shared one before other beans receive it. */
+/** Shares each registry before other beans receive it. */
 final class RegistrySharing implements BeanPostProcessor {
 
     private static final Logger log = EscapingLogger.of(RegistrySharing.class);
@@ -37,33 +37,37 @@ final class RegistrySharing implements BeanPostProcessor {
             return bean;
         }
         if (bean instanceof CircuitBreakerRegistry registry) {
-            return share(registry);
+            share(registry);
         }
-        if (bean instanceof CircuitBreaker breaker && !QuorateResilience4j.isShared(breaker)) {
+        if (bean instanceof CircuitBreaker breaker && !QuorateResilience4j.isShared(client(), breaker)) {
             log.warn("The circuit breaker bean '{}' is not shared: get it from the CircuitBreakerRegistry bean", name);
         }
         if (hasSpringCloud) {
-            Factories.replaceRegistry(bean, registry -> registry instanceof ScopedObject ? registry : share(registry));
+            Factories.shareRegistry(bean, this::share);
         }
         return bean;
     }
 
-    private CircuitBreakerRegistry share(CircuitBreakerRegistry registry) {
-        // Spring creates the client before the users of the registry, and so closes it after them.
-        Quorate client = beans.getBean(Quorate.class);
-        int voters = beans.getBean(SharingProperties.class).minimumVotingInstances();
-        return QuorateResilience4j.share(client, registry, (name, options) -> options.minimumVotingInstances(voters));
+    private void share(CircuitBreakerRegistry registry) {
+        if (!(registry instanceof ScopedObject)) {
+            QuorateResilience4j.share(client(), registry);
+        }
+    }
+
+    /** Spring creates the client before the users of the registry, and so closes it after them. */
+    private Quorate client() {
+        return beans.getBean(Quorate.class);
     }
 
     /** A class of its own, because Spring Cloud is optional. */
     private static final class Factories {
 
         /** A customizer can give a factory a registry that is not a bean. */
-        static void replaceRegistry(Object bean, UnaryOperator<CircuitBreakerRegistry> share) {
+        static void shareRegistry(Object bean, Consumer<CircuitBreakerRegistry> share) {
             if (bean instanceof Resilience4JCircuitBreakerFactory factory) {
-                factory.configureCircuitBreakerRegistry(share.apply(factory.getCircuitBreakerRegistry()));
+                share.accept(factory.getCircuitBreakerRegistry());
             } else if (bean instanceof ReactiveResilience4JCircuitBreakerFactory factory) {
-                factory.configureCircuitBreakerRegistry(share.apply(factory.getCircuitBreakerRegistry()));
+                share.accept(factory.getCircuitBreakerRegistry());
             }
         }
     }

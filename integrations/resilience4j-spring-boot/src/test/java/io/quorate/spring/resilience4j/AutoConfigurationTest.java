@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -35,23 +35,16 @@ final class AutoConfigurationTest {
             .withBean(CircuitBreakerRegistry.class, () -> own)
             .withPropertyValues("quorate.uri=embedded:");
 
-    private static boolean isShared(CircuitBreakerRegistry registry) {
-        return QuorateResilience4j.isShared(registry.circuitBreaker("bank"));
+    private static boolean isShared(BeanFactory beans, CircuitBreakerRegistry registry) {
+        return QuorateResilience4j.isShared(beans.getBean(Quorate.class), registry.circuitBreaker("bank"));
     }
 
     @Test
     void registryOfTheApplicationIsShared() {
-        application
-                .withPropertyValues("quorate.resilience4j.minimum-voting-instances=3")
-                .run(context -> {
-                    assertThat(isShared(context.getBean(CircuitBreakerRegistry.class)))
-                            .isTrue();
-                    assertThat(context.getBean(Quorate.class)
-                                    .circuitBreaker("bank")
-                                    .options()
-                                    .minimumVotingInstances())
-                            .isEqualTo(3);
-                });
+        application.run(context -> {
+            assertThat(context.getBean(CircuitBreakerRegistry.class)).isSameAs(own);
+            assertThat(isShared(context, own)).isTrue();
+        });
     }
 
     @Test
@@ -65,8 +58,10 @@ final class AutoConfigurationTest {
                 .withBean(Resilience4JCircuitBreakerFactory.class, () -> blocking)
                 .withBean(ReactiveResilience4JCircuitBreakerFactory.class, () -> reactive)
                 .run(context -> {
-                    assertThat(isShared(blocking.getCircuitBreakerRegistry())).isTrue();
-                    assertThat(isShared(reactive.getCircuitBreakerRegistry())).isTrue();
+                    assertThat(isShared(context, blocking.getCircuitBreakerRegistry()))
+                            .isTrue();
+                    assertThat(isShared(context, reactive.getCircuitBreakerRegistry()))
+                            .isTrue();
                 });
     }
 
@@ -75,19 +70,14 @@ final class AutoConfigurationTest {
     void switchLeavesResilience4jUnchanged(String property) {
         application
                 .withPropertyValues(property)
-                .run(context -> assertThat(context.getBean(CircuitBreakerRegistry.class))
-                        .isSameAs(own));
+                .run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(RegistrySharing.class));
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "quorate.resilience4j.minimum-voting-instances=-1, minimumVotingInstances",
-        "quorate.resilience4j.voters=1, left unbound"
-    })
-    void wrongPropertyFailsAtStartup(String property, String message) {
+    @Test
+    void unknownPropertyFailsAtStartup() {
         application
-                .withPropertyValues(property)
-                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining(message));
+                .withPropertyValues("quorate.resilience4j.voters=1")
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("left unbound"));
     }
 
     /** With the engine, a test would run in memory. */
@@ -116,20 +106,9 @@ final class AutoConfigurationTest {
         CircuitBreaker early = own.circuitBreaker("early");
         application
                 .withBean("single", CircuitBreaker.class, () -> CircuitBreaker.ofDefaults("single"))
-                .run(context -> {
-                    callThrice(context.getBean(CircuitBreakerRegistry.class).circuitBreaker("early"));
-                    assertThat(log).contains("'single' is not shared").doesNotContain("'early'");
-
-                    callThrice(early);
-                    callThrice(own.circuitBreaker("late"));
-                    assertThat(log).containsOnlyOnce("'early' has calls").containsOnlyOnce("'late' has calls");
-                });
-    }
-
-    private static void callThrice(CircuitBreaker breaker) {
-        for (int call = 0; call < 3; call++) {
-            breaker.executeRunnable(() -> {});
-        }
+                .withBean("early", CircuitBreaker.class, () -> early)
+                .run(context ->
+                        assertThat(log).contains("'single' is not shared").doesNotContain("'early'"));
     }
 
     static class Outbox {
@@ -137,8 +116,10 @@ final class AutoConfigurationTest {
         final AtomicBoolean sharedAtShutdown = new AtomicBoolean();
 
         @Bean
-        DisposableBean flush(CircuitBreakerRegistry registry) {
-            return () -> sharedAtShutdown.set(isShared(registry));
+        DisposableBean flush(CircuitBreakerRegistry registry, BeanFactory beans) {
+            // Injecting the client would order the shutdown by itself.
+            Quorate client = beans.getBean(Quorate.class);
+            return () -> sharedAtShutdown.set(QuorateResilience4j.isShared(client, registry.circuitBreaker("bank")));
         }
     }
 

@@ -9,17 +9,14 @@ import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorate.AuditRecord;
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
@@ -35,15 +32,9 @@ import org.springframework.cloud.circuitbreaker.resilience4j.ReactiveResilience4
 import org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JCircuitBreakerFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.expression.BeanFactoryResolver;
-import org.springframework.expression.spel.standard.SpelExpressionParser;
-import org.springframework.expression.spel.support.StandardEvaluationContext;
 import reactor.core.publisher.Mono;
 
-/**
- * Runs two instances of an application on its PostgreSQL. It has no code and no property for Quorate. The tests that
- * open a breaker for both come first, because an instance that has called lately takes part in the vote.
- */
+/** Runs two instances of an application on its PostgreSQL. It has no code and no property for Quorate. */
 @Gate
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -114,110 +105,33 @@ final class TwoShopsTest {
         assertThat(call(shop, name, () -> "called")).isEqualTo("later");
     }
 
-    /** Calls a bean of the actuator, whose classes have other packages in Spring Boot 4. */
-    private static String actuator(ApplicationContext shop, String expression) {
-        StandardEvaluationContext beans = new StandardEvaluationContext();
-        beans.setBeanResolver(new BeanFactoryResolver(shop));
-        return String.valueOf(
-                new SpelExpressionParser().parseExpression(expression).getValue(beans));
-    }
-
-    private void close(String name) {
-        actuator(other, "@circuitBreakerEndpoint.updateCircuitBreakerState('" + name + "', 'CLOSE')");
-        awaitBoth(name, State.CLOSED);
-    }
-
     @ParameterizedTest
-    @Order(1)
-    @ValueSource(strings = {"prices", "factory", "reactive-factory"})
-    void failuresOfOneInstanceSpareTheOther(String name) {
-        failUntilOpen(one, name);
-
-        awaitBoth(name, State.OPEN);
-        assertThat(call(other, name, () -> "called")).isEqualTo("later");
-        assertThat(other.getBean(MeterRegistry.class)
-                        .get("resilience4j.circuitbreaker.state")
-                        .tags("name", name, "state", "open")
-                        .gauge()
-                        .value())
-                .isOne();
-        close(name);
-    }
-
-    @Test
-    @Order(1)
-    void annotationSharesAndKeepsPredicatesMetersAndActuator() {
-        assertThatThrownBy(() -> call(one, "bank", () -> {
-                    throw new IllegalArgumentException("ignored");
-                }))
-                .hasMessage("ignored");
-        for (int call = 0; call < WINDOW; call++) {
-            assertThat(call(one, "bank", () -> "")).isEmpty();
-        }
-        awaitBoth("bank", State.OPEN);
-        assertThat(call(other, "bank", () -> "called")).isEqualTo("later");
-        assertThat(other.getBean(MeterRegistry.class)
-                        .get("resilience4j.circuitbreaker.state")
-                        .tags("name", "bank", "state", "open")
-                        .gauge()
-                        .value())
-                .isOne();
-
-        assertThat(one.getBean(MeterRegistry.class)
-                        .get("resilience4j.circuitbreaker.calls")
-                        .tags("name", "bank", "kind", "failed")
-                        .timer()
-                        .count())
-                .isEqualTo(WINDOW);
-        assertThat(actuator(one, "@circuitBreakerEndpoint.allCircuitBreakers.circuitBreakers['bank'].failureRate"))
-                .isEqualTo("100.0%");
-        assertThat(actuator(other, "@circuitBreakersHealthIndicator.health()"))
-                .contains("CIRCUIT_OPEN", "notPermittedCalls=1");
-        String events = "@circuitBreakerEventsEndpoint.getEventsFilteredByCircuitBreakerName('bank')"
-                + ".circuitBreakerEvents.![type]";
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(actuator(other, events))
-                        .containsOnlyOnce("STATE_TRANSITION")
-                        .containsOnlyOnce("NOT_PERMITTED"));
-        close("bank");
-    }
-
-    @Test
-    void retriedTimeoutsOpenTheBreakerForBoth() {
-        assertThatThrownBy(one.getBean(Shop.Catalog.class).stockThatNeverAnswers()::join)
-                .hasCauseInstanceOf(TimeoutException.class);
-
-        awaitBoth("stock", State.OPEN);
-        assertThatThrownBy(other.getBean(Shop.Catalog.class).stockThatNeverAnswers()::join)
-                .hasCauseInstanceOf(CallNotPermittedException.class);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"bank", "prices"})
-    void overrideHoldsForBothInstances(String name) throws InterruptedException {
+    @ValueSource(strings = {"bank", "prices", "factory", "reactive-factory"})
+    void failuresOpenOneInstanceAndAnOverrideBoth(String name) throws InterruptedException {
         try (Quorate operator = Quorate.open(database.uri())) {
+            failUntilOpen(one, name);
+            try (var reports = io.quorate.breaker.CircuitBreaker.watchAll(operator)) {
+                await().atMost(LIMIT)
+                        .ignoreExceptions()
+                        .untilAsserted(() -> assertThat(reports.current().get(name))
+                                .asString()
+                                .contains("state=OPEN"));
+            }
+            assertThat(call(other, name, () -> "called")).isEqualTo("called");
+
             operator.circuitBreaker(name).override(ManualOverride.forcedOpen("maintenance", Duration.ofHours(1)));
+            awaitBoth(name, State.FORCED_OPEN);
+            assertThat(call(other, name, () -> "called")).isEqualTo("later");
+            assertThat(other.getBean(MeterRegistry.class)
+                            .get("resilience4j.circuitbreaker.state")
+                            .tags("name", name, "state", "forced_open")
+                            .gauge()
+                            .value())
+                    .isOne();
+
+            operator.circuitBreaker(name).clearOverride();
+            awaitBoth(name, State.CLOSED);
         }
-
-        awaitBoth(name, State.FORCED_OPEN);
-        assertThat(Stream.of(one, other).map(shop -> call(shop, name, () -> "called")))
-                .containsOnly("later");
-        close(name);
-    }
-
-    @Test
-    void actuatorForcesBothInstancesOpen() {
-        assertThat(actuator(
-                        one, "@circuitBreakerEndpoint.updateCircuitBreakerState('mail', 'FORCE_OPEN').currentState"))
-                .isEqualTo("FORCED_OPEN");
-        awaitBoth("mail", State.FORCED_OPEN);
-        close("mail");
-        await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(
-                                one.getBean(Quorate.class).admin().auditLog().join())
-                        .filteredOn(record -> record.target().startsWith("mail"))
-                        .extracting(AuditRecord::action)
-                        .contains("breaker override", "breaker clear"));
     }
 
     @Test

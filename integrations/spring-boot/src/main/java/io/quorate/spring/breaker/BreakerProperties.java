@@ -72,16 +72,15 @@ record BreakerProperties(
      * @param enabled Whether the breaker counts and rejects calls. By default it does.
      * @param failureRateThreshold Percentage of failed calls at which the breaker opens. 50 by default.
      * @param consecutiveFailureThreshold Failures in a row at which the breaker opens, or 0 for never. 10 by default.
-     * @param minimumNumberOfCalls Calls of all instances before the breaker may open. 20 by default.
+     * @param minimumNumberOfCalls Calls in the window before the breaker may open. 20 by default.
      * @param slidingWindowType Whether the size of the window is in calls or in seconds. In calls by default.
      * @param slidingWindowSize Latest calls or seconds that each instance judges. 100 by default.
      * @param slowCallDurationThreshold Time after which a call counts as slow. By default no call does.
      * @param slowCallRateThreshold Percentage of slow calls at which the breaker opens. 50 by default.
-     * @param waitDurationInOpenState Time before each round of probes. 5 seconds by default.
-     * @param permittedNumberOfCallsInHalfOpenState Most probes of the whole cluster in one round. 10 by default.
-     * @param probeTimeout Time for which the breaker waits for a probe. 3 seconds by default.
-     * @param minimumVotingInstances Instances that must reach a threshold before the breaker opens for all. By default
-     *     the majority.
+     * @param waitDurationInOpenState Time before each trial. 5 seconds by default.
+     * @param permittedNumberOfCallsInHalfOpenState Most calls in one trial. 10 by default.
+     * @param probeTimeout Time for which the breaker waits for a trial call. 3 seconds by default.
+     * @param recordCancellations Whether interrupted and cancelled calls count. By default they do not.
      * @param recordExceptions Exceptions that count as failures, with their subclasses. By default all do.
      * @param ignoreExceptions Exceptions that do not count at all.
      */
@@ -97,7 +96,7 @@ record BreakerProperties(
             @Nullable Duration waitDurationInOpenState,
             @Nullable Integer permittedNumberOfCallsInHalfOpenState,
             @Nullable Duration probeTimeout,
-            @Nullable Integer minimumVotingInstances,
+            @Nullable Boolean recordCancellations,
             @DefaultValue List<Class<?>> recordExceptions,
             @DefaultValue List<Class<?>> ignoreExceptions) {
 
@@ -114,7 +113,7 @@ record BreakerProperties(
             Optional.ofNullable(permittedNumberOfCallsInHalfOpenState)
                     .ifPresent(builder::permittedNumberOfCallsInHalfOpenState);
             Optional.ofNullable(probeTimeout).ifPresent(builder::probeTimeout);
-            Optional.ofNullable(minimumVotingInstances).ifPresent(builder::minimumVotingInstances);
+            Optional.ofNullable(recordCancellations).ifPresent(builder::recordCancellations);
 
             if (!recordExceptions.isEmpty()) {
                 builder.recordException(anyOf(recordExceptions));

@@ -64,7 +64,7 @@ public final class CircuitBreakers {
     }
 
     /**
-     * Returns the breaker that all instances share under a name. Only the first one waits for the backend, like
+     * Returns this instance's breaker of a name. Only the first one waits for the backend, like
      * {@link CircuitBreaker#of}.
      *
      * @param name any string. An idle breaker is freed once no code refers to it, unless a property names it

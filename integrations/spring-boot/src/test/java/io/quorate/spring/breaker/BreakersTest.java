@@ -1,7 +1,6 @@
 package io.quorate.spring.breaker;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
@@ -65,8 +64,8 @@ final class BreakersTest {
                 "4s",
                 "sliding-window-size",
                 "6",
-                "minimum-voting-instances",
-                "9"));
+                "record-cancellations",
+                "true"));
         values.put("enabled", "false");
         values.put("sliding-window-type", "TIME_BASED");
         with(values.entrySet().stream().map(value -> "instances.bank." + value).toArray(String[]::new))
@@ -88,7 +87,6 @@ final class BreakersTest {
                 .run(context -> {
                     CircuitBreaker breaker =
                             context.getBean(CircuitBreakers.class).get("bank");
-                    await().until(() -> breaker.view().authority() == CircuitBreaker.Authority.CLUSTER);
                     Stream.of(new ConnectException(), new EOFException(), new IllegalStateException())
                             .forEach(failure -> breaker.acquirePermission().onError(failure));
                     assertThat(breaker.view().window()).isEqualTo(new CircuitBreaker.CallCounts(2, 1, 0));

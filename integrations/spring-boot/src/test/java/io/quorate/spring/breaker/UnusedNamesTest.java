@@ -22,8 +22,8 @@ final class UnusedNamesTest {
             Quorate quorate = ensemble.client("shop").quorate();
             MockEnvironment environment = new MockEnvironment();
             TestPropertyValues.of(
-                            "quorate.breakers.defaults.minimum-voting-instances=7",
-                            "quorate.breakers.instances.bank.minimum-voting-instances=9")
+                            "quorate.breakers.defaults.consecutive-failure-threshold=7",
+                            "quorate.breakers.instances.bank.consecutive-failure-threshold=9")
                     .applyTo(environment);
             CircuitBreakers breakers = new CircuitBreakers(quorate, BreakerProperties.of(environment));
             breakers.startNamed();
@@ -41,7 +41,8 @@ final class UnusedNamesTest {
                     .containsExactly("bank");
             breakers.refresh(new MockEnvironment());
             assertThat(breakers.get(URL).options().minimumNumberOfCalls()).isEqualTo(8);
-            assertThat(breakers.get(URL).options().minimumVotingInstances()).isZero();
+            assertThat(breakers.get(URL).options().consecutiveFailureThreshold())
+                    .isEqualTo(10);
         }
     }
 }

@@ -52,11 +52,11 @@ final class WithoutSpringCloudTest {
                 new ApplicationContextRunner()
                         .withConfiguration(AutoConfigurations.of(starter))
                         .withPropertyValues(
-                                "quorate.uri=embedded:", "quorate.breakers.defaults.minimum-voting-instances=9")
+                                "quorate.uri=embedded:", "quorate.breakers.defaults.minimum-number-of-calls=9")
                         .run(context -> assertThat(context.getBean(CircuitBreakers.class)
                                         .get("bank")
                                         .options()
-                                        .minimumVotingInstances())
+                                        .minimumNumberOfCalls())
                                 .isEqualTo(9));
             } finally {
                 Thread.currentThread().setContextClassLoader(previous);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.quorate.Quorate;
+import io.quorate.breaker.CircuitBreaker;
 import io.quorate.lease.LockLease;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
@@ -87,15 +88,21 @@ final class TwoClinicsTest {
     }
 
     @Test
-    void failuresOfOneInstanceSpareTheOther() {
+    void failuresOpenOneInstanceAndAnOverrideBoth() throws InterruptedException {
+        for (int call = 0; call < 5; call++) {
+            assertThat(cover(0)).isEqualTo("unknown: the call failed");
+        }
+        assertThat(cover(0)).isEqualTo("unknown: the breaker is open");
+        assertThat(cover(1)).isEqualTo("unknown: the call failed");
+
+        CircuitBreaker.overrideByName(
+                INSTANCES.get(0).getBean(Quorate.class),
+                "insurer",
+                CircuitBreaker.ManualOverride.forcedOpen("maintenance", Duration.ofHours(1)));
+
         var other = INSTANCES.get(1).getBean(CircuitBreakerRegistry.class).circuitBreaker("insurer");
-        assertThat(cover(0)).isEqualTo("unknown: the call failed");
-
-        await().atMost(MAX_WAIT).untilAsserted(() -> {
-            assertThat(cover(0)).isEqualTo("unknown: the breaker is open");
-            assertThat(other.getState()).hasToString("OPEN");
-        });
-
+        await().atMost(MAX_WAIT)
+                .untilAsserted(() -> assertThat(other.getState()).hasToString("FORCED_OPEN"));
         assertThat(cover(1)).isEqualTo("unknown: the breaker is open");
     }
 

@@ -1,11 +1,15 @@
 package io.quorate.samples.shop;
 
+import static io.quorate.breaker.CircuitBreaker.overrideByName;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.quorate.Quorate;
-import io.quorate.breaker.CircuitBreaker;
+import io.quorate.breaker.BreakerSnapshot;
+import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Rollout;
@@ -51,16 +55,7 @@ final class SpringCloudTest {
 
                 changePrices(one, other);
 
-                CircuitBreaker bankOfOther = other.getBean(Quorate.class).circuitBreaker("bank");
-                assertThat(bankOfOther.options().minimumNumberOfCalls()).isEqualTo(5);
-                await().atMost(LIMIT).untilAsserted(() -> {
-                    assertThatThrownBy(() -> http.post()
-                                    .uri(uri(one) + "/orders/42/payment")
-                                    .retrieve()
-                                    .toBodilessEntity())
-                            .hasMessageStartingWith("503");
-                    assertThat(bankOfOther.view().state()).isEqualTo(CircuitBreaker.State.OPEN);
-                });
+                openBreaker(one, other);
 
                 // The instance leaves the list while its server still answers.
                 String leaving = uri(other);
@@ -75,6 +70,28 @@ final class SpringCloudTest {
                 assertThat(get(balanced, "http://shop/branches")).contains(uri(one));
             }
         }
+    }
+
+    /** Only the instance whose payments fail opens its breaker. An override reaches the other one, too. */
+    private void openBreaker(ApplicationContext one, ApplicationContext other) throws InterruptedException {
+        CircuitBreaker bankOfOther = other.getBean(CircuitBreakerRegistry.class).circuitBreaker("bank");
+        Quorate operator = other.getBean(Quorate.class);
+        try (var breakers = operator.admin().watchCircuitBreakers()) {
+            await().atMost(LIMIT).untilAsserted(() -> {
+                assertThatThrownBy(() -> http.post()
+                                .uri(uri(one) + "/orders/42/payment")
+                                .retrieve()
+                                .toBodilessEntity())
+                        .hasMessageStartingWith("503");
+                assertThat(breakers.await(LIMIT).values())
+                        .flatMap(BreakerSnapshot::openInstances)
+                        .hasSize(1);
+            });
+        }
+        assertThat(bankOfOther.getState()).isEqualTo(CircuitBreaker.State.CLOSED);
+
+        overrideByName(operator, "bank", ManualOverride.forcedOpen("maintenance", Duration.ofHours(1)));
+        await().atMost(LIMIT).until(() -> !bankOfOther.tryAcquirePermission());
     }
 
     private static void changePrices(ApplicationContext one, ApplicationContext other) throws InterruptedException {

@@ -22,9 +22,8 @@ final class LoggedLinesTest {
     void eachLossAndEachBreakerChangeIsLoggedOnce() throws IOException {
         assertThat(logOf(Story.class, "io\\.quorate\\.(?!embedded)"))
                 .containsExactlyInAnyOrder(
-                        "INFO Circuit breaker 'payments' is open now, and was closed; shared by all instances,"
-                                + " overridden: maintenance",
-                        "INFO Circuit breaker 'payments' is closed now, and was open; shared by all instances",
+                        "INFO Circuit breaker 'payments' is open now, and was closed; overridden: maintenance",
+                        "INFO Circuit breaker 'payments' is closed now, and was open; decided by this instance",
                         "WARN Session N has expired: what it held is lost, and the next operation opens a new session",
                         "WARN Lost lock 'orders' under token N: the backend did not confirm the session in time",
                         "WARN Lost locks [ana, ben] under token N: the backend did not confirm the session in time",

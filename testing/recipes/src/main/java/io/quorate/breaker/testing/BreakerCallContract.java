@@ -6,21 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.InvalidKeyException;
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
-import io.quorate.Subscription;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOpenException;
 import io.quorate.breaker.CircuitBreakerOptions;
-import io.quorate.spi.testing.VirtualTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of the calls, options and listeners of one instance. Part of {@link CircuitBreakerContract}. */
@@ -35,8 +30,6 @@ abstract class BreakerCallContract extends OneBreakerWorld {
         assertThatThrownBy(() -> breaker.execute(made::incrementAndGet))
                 .isInstanceOfSatisfying(CircuitBreakerOpenException.class, rejection -> {
                     assertThat(rejection.state()).isEqualTo(CircuitBreaker.State.OPEN);
-                    assertThat(rejection.authority()).isEqualTo(CircuitBreaker.Authority.CLUSTER);
-                    assertThat(rejection.epoch()).isEqualTo(1);
                     assertThat(rejection.retryAfter())
                             .isPositive()
                             .isLessThanOrEqualTo(LASTING.waitDurationInOpenState());
@@ -50,39 +43,17 @@ abstract class BreakerCallContract extends OneBreakerWorld {
     }
 
     @Test
-    void breakerOfAClosedClientDecidesAlone() {
-        Quorate client = open("a");
-        CircuitBreaker breaker = breaker(client, LASTING);
-
-        await(client.closeAsync());
-
-        eventually(
-                () -> {
-                    fail(breaker, 20);
-                    return isOpen(breaker);
-                },
-                "it still protects its calls");
-        assertThat(breaker.view().authority()).isEqualTo(CircuitBreaker.Authority.DETACHED);
-    }
-
-    @Test
     void breakerOfAClosedClientOpensProbesAndCloses() {
         Quorate client = open("a");
         CircuitBreaker breaker = breaker(client, LASTING);
-        CircuitBreaker other = breaker(open("b"), LASTING);
         await(client.closeAsync());
-        fail(breaker, 20);
-        assertThat(isOpen(breaker)).isTrue();
+        eventually(() -> !breaker.view().isShared(), "it knows that it is alone");
+
+        trip(breaker);
+        assertThat(breaker.tryAcquirePermission()).isEmpty();
 
         breaker.reconfigure(QUICK);
-
-        eventually(
-                () -> {
-                    probe(breaker, new AtomicInteger());
-                    return isClosed(breaker);
-                },
-                "it closes after its own probes");
-        assertThat(other.view().epoch()).as("changes of the shared state").isZero();
+        recover(breaker);
     }
 
     @Test
@@ -142,33 +113,18 @@ abstract class BreakerCallContract extends OneBreakerWorld {
     }
 
     @Test
-    void callCountsOnceAsFailedWhenItsCallerGivesUp() {
-        CircuitBreaker breaker = breaker(open("a"), LASTING);
-        CompletableFuture<String> hanging = new CompletableFuture<>();
-
-        call(breaker, new InterruptedException("as after cancel(true)"));
-        breaker.executeAsync(() -> hanging).cancel(true);
-        // This is what orTimeout and completeOnTimeout do.
-        breaker.executeAsync(() -> hanging).completeExceptionally(new TimeoutException());
-        breaker.executeAsync(() -> hanging).complete("a fallback");
-        hanging.complete("too late");
-
-        assertThat(breaker.view().window()).isEqualTo(new CircuitBreaker.CallCounts(4, 4, 0));
-    }
-
-    @Test
     void configurationSaysWhatCounts() {
         CircuitBreaker breaker = breaker(
                 open("a"),
                 QUICK.toBuilder()
                         .minimumNumberOfCalls(1_000)
                         .recordException(failure -> failure instanceof IOException)
-                        .ignoreException(InterruptedException.class::isInstance)
+                        .ignoreException(IllegalStateException.class::isInstance)
                         .recordResult("503"::equals)
                         .build());
         call(breaker, new IOException("counts as a failure"));
         call(breaker, new IllegalArgumentException("counts as a success"));
-        call(breaker, new InterruptedException("counts as nothing"));
+        call(breaker, new IllegalStateException("counts as nothing"));
         assertThat(breaker.decorateSupplier(() -> "503").get()).isEqualTo("503");
         assertThat(breaker.decorateSupplier(() -> "200").get()).isEqualTo("200");
 
@@ -184,8 +140,9 @@ abstract class BreakerCallContract extends OneBreakerWorld {
 
         breaker.reconfigure(LASTING.toBuilder().enabled(false).build());
 
-        fail(breaker, 1);
-        assertThat(breaker.view().retryAfter()).as("calls pass").isEmpty();
+        trip(breaker);
+        assertThat(breaker.tryAcquirePermission()).isPresent();
+        assertThat(breaker.view().window()).isEqualTo(CircuitBreaker.CallCounts.NONE);
     }
 
     @Test
@@ -246,51 +203,29 @@ abstract class BreakerCallContract extends OneBreakerWorld {
     @Test
     void listenersReceiveEachChangeInOrder() {
         CircuitBreaker breaker = breaker(open("a"), QUICK);
-        List<CircuitBreaker.Change> events = new CopyOnWriteArrayList<>();
-        List<CircuitBreaker.Change> closed = new CopyOnWriteArrayList<>();
-        breaker.onChange(event -> {
+        List<CircuitBreaker.State> states = new CopyOnWriteArrayList<>();
+        breaker.onChange(change -> {
             throw new IllegalStateException("a listener fails");
         });
-        breaker.onChange(change -> {
-            if (change.authority() == CircuitBreaker.Authority.CLUSTER) {
-                events.add(change);
-            }
-        });
-        Subscription subscription = breaker.onChange(closed::add);
-        subscription.close();
-        trip(breaker);
+        breaker.onChange(change -> states.add(change.to()));
 
-        eventually(
-                () -> {
-                    probe(breaker, new AtomicInteger());
-                    return events.size() >= 4 && isClosed(breaker);
-                },
-                "it opened and closed");
-        assertThat(events)
-                .extracting(CircuitBreaker.Change::to)
-                .startsWith(
-                        CircuitBreaker.State.CLOSED,
-                        CircuitBreaker.State.OPEN,
-                        CircuitBreaker.State.HALF_OPEN,
-                        CircuitBreaker.State.CLOSED);
-        assertThat(events).extracting(CircuitBreaker.Change::epoch).startsWith(0L, 1L, 2L, 3L);
-        // The first call may have run before the close.
-        assertThat(closed).allMatch(change -> change.epoch() == 0);
+        trip(breaker);
+        recover(breaker);
+
+        eventually(() -> states.size() >= 4, "it opened and closed");
+        assertThat(states).map(Enum::name).containsExactly("CLOSED", "OPEN", "HALF_OPEN", "CLOSED");
     }
 
     @Test
     void listenerReceivesTheCurrentStateFirst() {
         CircuitBreaker breaker = breaker(open("a"), LASTING);
-        fail(breaker, 20);
-        eventually(() -> breaker.view().epoch() == 1, "it opens for all");
+        trip(breaker);
 
         CompletableFuture<CircuitBreaker.Change> first = new CompletableFuture<>();
         breaker.onChange(first::complete);
 
         CircuitBreaker.State open = CircuitBreaker.State.OPEN;
-        assertThat(await(first))
-                .isEqualTo(new CircuitBreaker.Change(
-                        NAME, open, open, CircuitBreaker.Authority.CLUSTER, 1, Optional.empty()));
+        assertThat(await(first)).isEqualTo(new CircuitBreaker.Change(NAME, open, open, Optional.empty()));
     }
 
     @Test
@@ -327,47 +262,24 @@ abstract class BreakerCallContract extends OneBreakerWorld {
                 .startsWith(CircuitBreaker.State.CLOSED, CircuitBreaker.State.OPEN, CircuitBreaker.State.CLOSED);
     }
 
-    @Tag("virtual-time")
     @Test
-    void slowCallsOpenTheBreakerToo() {
-        VirtualTime world = fixture().virtualTime().orElse(null);
-        Assumptions.assumeTrue(world != null, "time passes within a call");
+    void callsThatHangOpenTheBreaker() {
         CircuitBreaker breaker = breaker(
                 open("a"),
                 LASTING.toBuilder()
                         .slowCallDurationThreshold(Duration.ofMillis(100))
                         .build());
+        CompletableFuture<Boolean> opened = new CompletableFuture<>();
+        breaker.onChange(change -> {
+            if (change.to() == CircuitBreaker.State.OPEN) {
+                opened.complete(true);
+            }
+        });
+
         for (int i = 0; i < 20; i++) {
-            breaker.decorateRunnable(() -> world.advance(Duration.ofMillis(101)))
-                    .run();
+            breaker.tryAcquirePermission();
         }
 
-        eventually(() -> isOpen(breaker), "slow is as bad as failing");
-    }
-
-    @Tag("virtual-time")
-    @Test
-    void callsThatAreOldDoNotCount() {
-        VirtualTime world = fixture().virtualTime().orElse(null);
-        Assumptions.assumeTrue(world != null, "ten seconds pass");
-        CircuitBreaker breaker = breaker(
-                open("a"),
-                LASTING.toBuilder()
-                        .slidingWindowType(CircuitBreakerOptions.SlidingWindowType.TIME_BASED)
-                        .slidingWindowSize(10)
-                        .build());
-        fail(breaker, 19);
-        world.advance(Duration.ofSeconds(11));
-        fail(breaker, 19);
-        world.advance(Duration.ofSeconds(3));
-
-        assertThat(isClosed(breaker)).isTrue();
-        assertThat(breaker.view().window().calls()).isEqualTo(19);
-        world.advance(Duration.ofSeconds(11));
-        assertThat(breaker.view().window()).isEqualTo(CircuitBreaker.CallCounts.NONE);
-        world.advance(Duration.ofSeconds(40));
-        assertThat(windows(clients().get(0)))
-                .as("what says nothing is withdrawn")
-                .isZero();
+        await(opened);
     }
 }

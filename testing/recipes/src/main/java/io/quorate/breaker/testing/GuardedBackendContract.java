@@ -46,22 +46,17 @@ public abstract class GuardedBackendContract extends RecipeContract {
 
     private static final Key KEY = Key.of("/orders/1");
     private static final Duration SOON = Duration.ofMillis(250);
-    private static final int ANY_NUMBER = Integer.MAX_VALUE;
 
     private static final GuardedBackendOptions CONFIG = GuardedBackendOptions.builder()
             .name("store")
-            .waitDurationInOpenState(Duration.ofMillis(200))
-            .maxWaitDurationInOpenState(Duration.ofSeconds(1))
+            .circuit(circuit ->
+                    circuit.waitIntervalFunctionInOpenState(round -> Duration.ofMillis(Math.min(1000, 100L << round))))
             .build();
 
     /** Judges only the members, not the operations. */
     private static final GuardedBackendOptions BY_MEMBERS = CONFIG.toBuilder()
-            .minimumNumberOfCalls(ANY_NUMBER)
-            .failureRateThreshold(100)
-            .slowCallDurationThreshold(Duration.ofSeconds(5))
-            .rollingWindow(Duration.ofSeconds(10))
-            .minimumServingMembers(0)
-            .maximumConnections(ANY_NUMBER)
+            .circuit(circuit ->
+                    circuit.minimumNumberOfCalls(Integer.MAX_VALUE).slowCallDurationThreshold(Duration.ofSeconds(5)))
             .describeInterval(SOON)
             .build();
 
@@ -116,12 +111,7 @@ public abstract class GuardedBackendContract extends RecipeContract {
     void unansweredOperationsOpenItAndItsOwnReadClosesIt() {
         guarded.require(FaultKind.HANG);
         GuardedBackend guard = guard(CONFIG.toBuilder()
-                .minimumNumberOfCalls(5)
-                .failureRateThreshold(50)
-                .slowCallDurationThreshold(Duration.ofMillis(400))
-                .rollingWindow(Duration.ofSeconds(10))
-                .minimumServingMembers(0)
-                .maximumConnections(ANY_NUMBER)
+                .circuit(circuit -> circuit.minimumNumberOfCalls(5).slowCallDurationThreshold(Duration.ofMillis(400)))
                 .describeInterval(SOON)
                 .build());
         Session session = open(guard);

@@ -8,23 +8,19 @@ import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOpenException;
 import io.quorate.breaker.CircuitBreakerOptions;
-import io.quorate.spi.Listing;
-import io.quorate.spi.Read;
 import io.quorate.testing.RecipeContract;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** Instances of one circuit breaker, for the contracts that look at it from several sides. */
 abstract class OneBreakerWorld extends RecipeContract {
 
     static final String NAME = "payments";
     static final Key ROOT = Key.of("/breakers/payments");
-    static final Key STATE = ROOT.child("state");
 
-    /** Opens without waiting for the calls of other instances, and probes soon: tests may run in real time. */
+    /** Makes a trial soon, because tests may run in real time. */
     static final CircuitBreakerOptions QUICK = CircuitBreakerOptions.builder()
-            .minimumVotingInstances(1)
             .probeTimeout(Duration.ofMinutes(1))
             .waitDurationInOpenState(Duration.ofMillis(300))
             .build();
@@ -35,12 +31,8 @@ abstract class OneBreakerWorld extends RecipeContract {
 
     final CircuitBreaker breaker(Quorate client, CircuitBreakerOptions options) {
         CircuitBreaker breaker = CircuitBreaker.of(client, NAME, options);
-        eventually(() -> seesSharedState(breaker), "the breaker sees the shared state");
+        eventually(() -> breaker.view().isShared(), "the breaker sees the other instances");
         return breaker;
-    }
-
-    static boolean seesSharedState(CircuitBreaker breaker) {
-        return breaker.view().authority() != CircuitBreaker.Authority.DETACHED;
     }
 
     static boolean isOpen(CircuitBreaker breaker) {
@@ -51,10 +43,9 @@ abstract class OneBreakerWorld extends RecipeContract {
         return breaker.view().state() == CircuitBreaker.State.CLOSED;
     }
 
-    /** Fails calls, and waits until the breaker has opened for all. It opens for its own instance first. */
-    final void trip(CircuitBreaker breaker) {
+    /** Fails enough calls to open the breaker. */
+    static void trip(CircuitBreaker breaker) {
         fail(breaker, 20);
-        eventually(() -> breaker.view().epoch() > 0, "the breaker opens for all");
     }
 
     static void fail(CircuitBreaker breaker, int times) {
@@ -73,24 +64,17 @@ abstract class OneBreakerWorld extends RecipeContract {
                         thrown -> assertThat(thrown).isInstanceOf(CircuitBreakerOpenException.class));
     }
 
-    /** Makes a call that succeeds, if it passes as a probe, and counts it. */
-    static void probe(CircuitBreaker breaker, AtomicInteger probes) {
-        if (breaker.view().state() == CircuitBreaker.State.HALF_OPEN) {
-            breaker.tryAcquirePermission().ifPresent(permission -> {
-                // While a probe is under way the breaker cannot close, so that this was none if it is closed.
-                if (breaker.view().state() == CircuitBreaker.State.HALF_OPEN) {
-                    probes.incrementAndGet();
-                }
-                permission.onSuccess();
-            });
-        }
+    /** Tries calls that succeed, until all the breakers are closed. */
+    final void recover(CircuitBreaker... breakers) {
+        eventually(
+                () -> {
+                    Stream.of(breakers).forEach(OneBreakerWorld::succeed);
+                    return Stream.of(breakers).allMatch(OneBreakerWorld::isClosed);
+                },
+                "each breaker closes");
     }
 
-    final int windows(Quorate client) {
-        return children(client, ROOT.child("windows")).keys().size();
-    }
-
-    final Listing children(Quorate client, Key parent) {
-        return await(session(client).list(parent, Listing.Content.KEYS, Read.LATEST));
+    static void succeed(CircuitBreaker breaker) {
+        breaker.tryAcquirePermission().ifPresent(CircuitBreaker.Permission::onSuccess);
     }
 }

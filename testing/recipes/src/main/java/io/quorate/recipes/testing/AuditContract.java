@@ -12,9 +12,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.Quorate;
-import io.quorate.Watcher;
 import io.quorate.barrier.DistributedCountDownLatch;
-import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.job.ScheduledJob;
@@ -29,7 +27,6 @@ import io.quorate.testing.RecipeContract;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -227,25 +224,6 @@ public abstract class AuditContract extends RecipeContract {
             assertThat(await(ana(open(refusing, options("tool"))).evict(holder(shop, "lock-" + refusal.getMessage()))))
                     .isTrue();
         }
-    }
-
-    @Test
-    void manualTransitionOfABreakerIsRecorded() {
-        Quorate shop = open("shop");
-        CircuitBreaker bank = shop.circuitBreaker("bank");
-        Watcher<SortedMap<Key, Entry>> log = shop.watch(AuditLog.ROOT);
-        await(CircuitBreaker.connect(shop));
-        CompletableFuture<Boolean> written = new CompletableFuture<>();
-        log.onChange(change -> {
-            if (!change.after().isEmpty()) {
-                written.complete(true);
-            }
-        });
-
-        bank.transitionTo(CircuitBreaker.State.OPEN);
-
-        await(written);
-        assertThat(records(shop)).extracting(AuditRecord::target).containsExactly(bank.name() + ": OPEN");
     }
 
     @Test

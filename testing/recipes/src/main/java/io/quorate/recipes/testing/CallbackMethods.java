@@ -26,6 +26,7 @@ public final class CallbackMethods {
             "CircuitBreaker.decorateCallable",
             // The builder calls it, before a breaker exists.
             "CircuitBreakerOptions.Builder.waitIntervalFunctionInOpenState",
+            "GuardedBackendOptions.Builder.circuit",
             // CallbackExecutorContract has the faults of executors.
             "Quorate.Builder.callbackExecutor",
             "LeaderElection.Builder.startOn");

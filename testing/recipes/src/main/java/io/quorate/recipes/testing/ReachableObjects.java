@@ -75,9 +75,10 @@ public final class ReachableObjects {
         }
     }
 
-    /** Leaves out an entry with a weak value, because its removal depends on the garbage collector. */
+    /** Leaves out an entry with only weak values, because its removal depends on the garbage collector. */
     private void addEntry(@Nullable Object key, @Nullable Object value) {
-        if (!(value instanceof Reference<?>)) {
+        Collection<?> values = value instanceof Collection<?> many ? many : Collections.singleton(value);
+        if (values.isEmpty() || !values.stream().allMatch(Reference.class::isInstance)) {
             add(key);
             add(value);
         }

@@ -98,7 +98,7 @@ final class SameNameTest extends ModelClients {
             case ID_GENERATOR ->
                 () -> resultsDiffer(client -> client.idGenerator(NAME).nextAsync());
             case BARRIER -> this::barrierCountsLivingParties;
-            case CIRCUIT_BREAKER -> this::breakerCountsLivingVoters;
+            case CIRCUIT_BREAKER -> this::breakerBeginsClosed;
         };
         row.run();
     }
@@ -241,18 +241,15 @@ final class SameNameTest extends ModelClients {
         return DistributedBarrier.of(client, NAME, 3).enterAsync(timeout);
     }
 
-    /** Two failing instances outvote a healthy one. One that fails before and after its restart does not. */
-    private void breakerCountsLivingVoters() {
-        CircuitBreaker healthy = open("healthy").circuitBreaker(NAME);
-        call(healthy, completedFuture(NAME));
-        time().advance(A_WHILE);
-
+    /** Neither a second instance nor a restart inherits an open breaker. */
+    private void breakerBeginsClosed() {
         inBoth(client -> {
-            call(healthy, completedFuture(NAME));
-            call(client.circuitBreaker(NAME), failedFuture(refusal()));
+            CircuitBreaker breaker = client.circuitBreaker(NAME);
+            call(breaker, completedFuture(NAME));
+            assertThat(breaker.view().rejected()).isZero();
+            call(breaker, failedFuture(refusal()));
+            assertThat(breaker.state()).isEqualTo(CircuitBreaker.State.OPEN);
         });
-
-        assertThat(healthy.view().epoch() > 0).as("has opened for all").isEqualTo(!isRestart);
     }
 
     private void call(CircuitBreaker breaker, CompletableFuture<String> outcome) {

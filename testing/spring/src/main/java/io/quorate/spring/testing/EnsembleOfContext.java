@@ -1,6 +1,5 @@
 package io.quorate.spring.testing;
 
-import io.quorate.Quorate;
 import io.quorate.embedded.testing.TestEnsemble;
 import io.quorate.spi.Backend;
 import java.util.List;
@@ -25,10 +24,7 @@ record EnsembleOfContext() implements ContextCustomizer {
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
         GenericApplicationContext beans = (GenericApplicationContext) context;
         beans.registerBean("quorateTestEnsemble", TestEnsemble.class, () -> TestEnsemble.start(MEMBERS));
-        beans.registerBean(
-                "quorateInitialState",
-                InitialState.class,
-                () -> new InitialState(beans.getBeanProvider(Quorate.class)));
+        beans.registerBean("quorateInitialState", InitialState.class, () -> new InitialState(beans));
         beans.registerBean(
                 "quorateBackend",
                 Backend.class,

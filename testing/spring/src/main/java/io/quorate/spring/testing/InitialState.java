@@ -27,15 +27,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 
 /** Remembers the entries of an application before its first test, and restores them while the application runs. */
 final class InitialState {
@@ -53,11 +54,16 @@ final class InitialState {
     private static final List<Key> HELD = List.of(
             DistributedLock.ROOT, DistributedReadWriteLock.ROOT, DistributedSemaphore.ROOT, DistributedBarrier.ROOT);
 
+    private static final String RESILIENCE4J = "io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry";
+
+    private final BeanFactory beans;
     private final ObjectProvider<Quorate> client;
+    private Check resetResilience4j = () -> true;
     private @Nullable Map<Key, Entry> initial;
 
-    InitialState(ObjectProvider<Quorate> client) {
-        this.client = client;
+    InitialState(BeanFactory beans) {
+        this.beans = beans;
+        this.client = beans.getBeanProvider(Quorate.class);
     }
 
     /** Remembers the entries at the first call, once the application's recipes have joined. */
@@ -74,6 +80,9 @@ final class InitialState {
                 before = now;
                 now = read();
             } while (!participants(now).equals(participants(before)) && ++polls < MAX_POLLS);
+            if (ClassUtils.isPresent(RESILIENCE4J, InitialState.class.getClassLoader())) {
+                resetResilience4j = new Resilience4jBreakers(beans)::reset;
+            }
             initial = now;
         } catch (RuntimeException e) {
             log.info("Cannot read the state of the quorum, so the next test gets a new context: {}", e.toString());
@@ -103,6 +112,7 @@ final class InitialState {
             awaitUntil(
                     () -> breakers().stream().map(CircuitBreaker::view).allMatch(InitialState::isFresh),
                     "a circuit breaker is still in use");
+            awaitUntil(resetResilience4j, "a circuit breaker of Resilience4j is in a forced state");
             return true;
         } catch (RuntimeException e) {
             log.info("The next test gets a new context: {}", e.getMessage());
@@ -110,16 +120,11 @@ final class InitialState {
         }
     }
 
-    /** An override makes a breaker forget its calls. It ends when its entry is deleted. */
-    private void resetBreakers() throws InterruptedException {
-        for (CircuitBreaker breaker : breakers()) {
-            if (!isFresh(breaker.view())) {
-                CircuitBreaker.ManualOverride reset =
-                        CircuitBreaker.ManualOverride.disabled("reset after a test", TIMEOUT);
-                breaker.override(reset);
-                awaitUntil(() -> breaker.view().override().equals(Optional.of(reset)), "a circuit breaker is detached");
-            }
-        }
+    /** This skips a breaker with an override, which closes when its entry is deleted. */
+    private void resetBreakers() {
+        breakers().stream()
+                .filter(breaker -> !isFresh(breaker.view()))
+                .forEach(breaker -> breaker.transitionTo(CircuitBreaker.State.CLOSED));
     }
 
     private List<CircuitBreaker> breakers() {

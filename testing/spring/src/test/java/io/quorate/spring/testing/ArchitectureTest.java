@@ -9,6 +9,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     @Override
     protected Set<String> allowedPackages() {
         return Set.of(
+                "io.github.resilience4j.circuitbreaker",
                 "io.quorate",
                 "io.quorate.barrier",
                 "io.quorate.breaker",

@@ -18,6 +18,7 @@ import io.quorate.support.Gate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.TestInstance;
@@ -71,13 +72,15 @@ final class ResetBetweenTestsTest {
         assertThat(quorate.atomicLong("visits").addAndGet(1)).isOne();
         assertThat(quorate.atomicLong("stock").addAndGet(-1)).isEqualTo(9);
 
-        CircuitBreaker breaker = quorate.circuitBreaker("bank");
-        assertThat(breaker.view().window().calls()).isZero();
-        assertThat(breaker.view().state()).isEqualTo(CircuitBreaker.State.CLOSED);
-        await().pollInterval(Duration.ofMillis(1)).until(() -> {
-            breaker.tryAcquirePermission().ifPresent(call -> call.onError(new IOException()));
-            return breaker.view().state() == CircuitBreaker.State.OPEN;
-        });
+        for (String name : List.of("open", "counting", "overridden")) {
+            CircuitBreaker breaker = quorate.circuitBreaker(name);
+            assertThat(breaker.view().window().calls()).isZero();
+            assertThat(breaker.state()).isEqualTo(CircuitBreaker.State.CLOSED);
+            breaker.acquirePermission().onError(new IOException());
+        }
+        quorate.circuitBreaker("open").transitionTo(CircuitBreaker.State.OPEN);
+        quorate.circuitBreaker("overridden")
+                .override(CircuitBreaker.ManualOverride.forcedOpen("left behind", Duration.ofHours(1)));
 
         assertThat(job.view().pause()).isEmpty();
         assertThat(job.view().runs()).isEmpty();

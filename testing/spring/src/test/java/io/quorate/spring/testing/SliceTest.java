@@ -2,6 +2,7 @@ package io.quorate.spring.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
@@ -69,8 +70,8 @@ final class SliceTest {
     }
 
     @Test
-    void sliceSharesCircuitBreakers(@Autowired CircuitBreakerRegistry registry) {
-        assertThat(QuorateResilience4j.isShared(registry.circuitBreaker("bank")))
+    void sliceSharesCircuitBreakers(@Autowired CircuitBreakerRegistry registry, @Autowired Quorate quorate) {
+        assertThat(QuorateResilience4j.isShared(quorate, registry.circuitBreaker("bank")))
                 .isTrue();
     }
 
@@ -83,5 +84,12 @@ final class SliceTest {
         assertThat(quorate.lock("orders/42").tryAcquire()).isPresent();
 
         assertThat(mvc.perform(payment).andReturn().getResponse().getStatus()).isEqualTo(409);
+    }
+
+    @RepeatedTest(2)
+    void openBreakerOfResilience4jDoesNotCarryOver(@Autowired CircuitBreakerRegistry registry) {
+        CircuitBreaker post = registry.circuitBreaker("post");
+        assertThat(post.getState()).isEqualTo(CircuitBreaker.State.CLOSED);
+        post.transitionToOpenState();
     }
 }
