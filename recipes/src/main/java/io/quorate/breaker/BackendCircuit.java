@@ -225,6 +225,7 @@ final class BackendCircuit {
     }
 
     /** Sends a request after the release of the lock. Passes its answer on, unless the state has changed by then. */
+    @SuppressWarnings("ReferenceEquality") // The future identifies the request.
     private <T> void ask(Supplier<CompletableFuture<T>> request, BiConsumer<@Nullable T, @Nullable Throwable> then) {
         CompletableFuture<?> own = new CompletableFuture<>();
         pending = own;
@@ -232,7 +233,7 @@ final class BackendCircuit {
             CompletableFuture<T> answer = send(request);
             own.whenComplete((nothing, abandoned) -> answer.cancel(false));
             answer.whenComplete((value, failure) -> lock.run(() -> {
-                if (own.equals(pending)) {
+                if (own == pending) {
                     pending = null;
                     then.accept(value, failure);
                 }

@@ -155,7 +155,7 @@ public final class Sharing implements AutoCloseable {
                         .mapToLong(peer -> peer.report().turn())
                         .max()
                         .orElse(0);
-                turns = new TrialTurns(newest + 1, watch.nanos());
+                turns = new TrialTurns(newest + 1, entries.peers(), watch.nanos());
             }
             state = next;
             step();
@@ -165,7 +165,7 @@ public final class Sharing implements AutoCloseable {
     /** Lets even the first trial wait for its turn, because the breaker has opened on the evidence of others. */
     void joinOutage() {
         watch.lock().run(() -> {
-            turns = new TrialTurns(0, watch.nanos());
+            turns = new TrialTurns(0, watch.entriesOf(root).peers(), watch.nanos());
             step();
         });
     }

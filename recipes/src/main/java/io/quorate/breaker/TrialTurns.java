@@ -3,6 +3,7 @@ package io.quorate.breaker;
 import io.quorate.Key;
 import io.quorate.breaker.BreakerEntries.Peer;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -10,9 +11,10 @@ import java.util.Set;
 /**
  * Decides when an open breaker may make its next trial. It covers the time from one trial of its instance to the next.
  *
- * <p>The trial of another failing instance counts like an own one, so the wait begins again. Each instance can cause
- * that only once, and so none waits forever. After the wait, the instance whose last trial is the oldest goes first. No
- * instance holds a permit: if the first one has no calls or has crashed, the next one follows a moment later.
+ * <p>The trial of another failing instance counts like an own one, so the wait begins again. Only the instances that
+ * were there at the own trial can cause that, and each only once, so none waits forever. After the wait, the instance
+ * whose last trial is the oldest goes first. No instance holds a permit: if the first one has no calls or has crashed,
+ * the next one follows a moment later.
  *
  * <p>Not thread-safe.
  */
@@ -28,12 +30,16 @@ final class TrialTurns {
     private static final int READY_ONE_IN = 4;
 
     private final long turn;
-    private final Set<Key> followers = new HashSet<>();
+
+    /** The instances whose trial can still restart the wait. */
+    private final Set<Key> awaited = new HashSet<>();
+
     private long lastTrialNanos;
     private long rejectedNanos;
 
     /** Begins with the trial of the given number. */
-    TrialTurns(long turn, long now) {
+    TrialTurns(long turn, Collection<Peer> present, long now) {
+        present.forEach(peer -> awaited.add(peer.key()));
         this.turn = turn;
         this.lastTrialNanos = now;
         this.rejectedNanos = now;
@@ -56,7 +62,7 @@ final class TrialTurns {
             long otherTurn = other.report().turn();
             if (otherTurn < turn || (otherTurn == turn && other.key().name().compareTo(own.name()) < 0)) {
                 place++;
-            } else if (followers.add(other.key())) {
+            } else if (awaited.remove(other.key())) {
                 lastTrialNanos = now;
             }
         }

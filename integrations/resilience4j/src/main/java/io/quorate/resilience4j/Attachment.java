@@ -77,6 +77,9 @@ final class Attachment implements Sharing.Breaker {
                 replaced = transition.getFromState();
             }
             onTransition(transition.getFromState(), transition.getToState());
+            if (isStarted) {
+                refreshOverride();
+            }
         } else if (event instanceof CircuitBreakerOnSuccessEvent success) {
             sharing.onOutcome(success.getElapsedDuration().compareTo(config.getSlowCallDurationThreshold()) > 0);
         } else if (event instanceof CircuitBreakerOnErrorEvent) {
@@ -164,21 +167,32 @@ final class Attachment implements Sharing.Breaker {
 
     /** The transition runs the user's event consumers, which may block. */
     private void refreshOverride() {
-        if (!sharing.override().equals(override)) {
+        if (!obeys(sharing.override())) {
             callbacks.execute(this::applyOverride);
         }
     }
 
-    /** A manual transition during an override holds for this instance, so it is a way out without the backend. */
+    /**
+     * A transition that races with an override can replace its state, so the override is applied again. Another manual
+     * state stays, because only a person sets it. It is the way out without the backend.
+     */
+    private boolean obeys(Optional<ManualOverride> current) {
+        return current.equals(override) && (current.isEmpty() || isManual(breaker.getState()));
+    }
+
+    private static boolean isManual(State state) {
+        return state == State.FORCED_OPEN || state == State.DISABLED || state == State.METRICS_ONLY;
+    }
+
     private void applyOverride() {
         Optional<ManualOverride> next = sharing.override();
-        if (next.equals(override)) {
+        if (obeys(next)) {
             return;
         }
         State state = breaker.getState();
         boolean isOverridden = override.isPresent() && state == stateOf(override.get());
-        if (!isOverridden) {
-            afterOverride = state == State.OPEN || state == State.HALF_OPEN ? State.CLOSED : state;
+        if (!isOverridden && !next.equals(override)) {
+            afterOverride = isManual(state) ? state : State.CLOSED;
         }
         override = next;
         if (next.isPresent() || isOverridden) {

@@ -59,6 +59,22 @@ final class AttachmentTest {
         assertThat(breaker.getState()).isEqualTo(after);
     }
 
+    /** A call that began before the override can cause such a transition, and Resilience4j lets it win. */
+    @ParameterizedTest
+    @CsvSource({"OPEN, FORCED_OPEN", "CLOSED, FORCED_OPEN", "DISABLED, DISABLED"})
+    void onlyAManualStateReplacesAnOverride(State transition, State result) throws InterruptedException {
+        CircuitBreaker breaker = cluster.shared(custom());
+        override(ManualOverride.Mode.FORCED_OPEN);
+        switch (transition) {
+            case OPEN -> breaker.transitionToOpenState();
+            case CLOSED -> breaker.transitionToClosedState();
+            default -> breaker.transitionToDisabledState();
+        }
+        cluster.pass(1);
+
+        assertThat(breaker.getState()).isEqualTo(result);
+    }
+
     @Test
     void firstCallObeysTheOverrideUntilTheClientCloses() throws InterruptedException {
         override(ManualOverride.Mode.FORCED_OPEN);

@@ -59,7 +59,7 @@ final class DifferentialTest {
                 .slowCallDurationThreshold(Duration.ofMillis(1 + random.nextInt(150)))
                 .permittedNumberOfCallsInHalfOpenState(1 + random.nextInt(6))
                 .waitIntervalFunctionInOpenState(attempt -> (long) wait + backOff * attempt + random.nextInt(jitter))
-                .initialState(random.nextInt(8) == 0 ? State.values()[random.nextInt(6)] : State.CLOSED)
+                .initialState(random.nextInt(8) == 0 ? List.of(State.values()).get(random.nextInt(6)) : State.CLOSED)
                 .ignoreExceptions(IllegalArgumentException.class)
                 .recordResult("bad"::equals)
                 .transitionOnResult(result -> result.isLeft() && "busy".equals(result.getLeft())

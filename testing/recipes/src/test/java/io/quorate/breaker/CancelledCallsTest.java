@@ -134,7 +134,7 @@ final class CancelledCallsTest extends BreakerModel {
     @Test
     void cancellingTheResultClosesTheHttpConnection() throws IOException {
         CircuitBreaker breaker = breaker();
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             server.setSoTimeout(SOCKET_TIMEOUT_MILLIS);
             HttpClient http =
                     HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();

@@ -26,6 +26,7 @@ final class Fleet {
     private final boolean isShared;
     private final Service service;
     private long originNanos;
+    private int started;
 
     Fleet(long seed, boolean isShared, Service service) {
         this.world = new ModelFixture(seed, Duration.ZERO);
@@ -39,10 +40,11 @@ final class Fleet {
         return this;
     }
 
-    /** Begins the calls. */
+    /** Begins the calls of the instances that were added since the last start. */
     Fleet start() {
-        originNanos = world.time().ticker().nanos();
-        instances.forEach(each -> world.time().after(each.firstCall, each::call));
+        originNanos = started == 0 ? world.time().ticker().nanos() : originNanos;
+        instances.stream().skip(started).forEach(each -> world.time().after(each.firstCall, each::call));
+        started = instances.size();
         return this;
     }
 
@@ -65,6 +67,7 @@ final class Fleet {
     }
 
     final class Instance {
+        final Quorate client;
         final CircuitBreaker breaker;
         long failed;
         long rejected;
@@ -80,7 +83,7 @@ final class Fleet {
             this.number = number;
             this.pause = pause;
             this.firstCall = Duration.ofNanos((long) (offset * pause.toNanos()));
-            Quorate client = world.await(Quorate.builder()
+            client = world.await(Quorate.builder()
                     .ownerName("instance-" + number)
                     .namespace(Key.of(isShared ? "all" : "alone-" + number))
                     .callbackExecutor(world.time().newEventLoop("callbacks-" + number))

@@ -138,6 +138,19 @@ final class SharingTest {
     }
 
     @Test
+    void failingInstancesThatRestartDoNotKeepTheTurn() {
+        Fleet fleet = fleet(true, 1, BUSY, (instance, second, call) -> instance > 0 || second < 60);
+        for (int second = 0; second < 150; second += 4) {
+            fleet.runUntil(second).add(DEFAULTS, BUSY, 0).start();
+            if (fleet.instances.size() > 4) {
+                fleet.instances.get(fleet.instances.size() - 4).client.closeAsync();
+            }
+        }
+
+        assertThat(fleet.instances.get(0).lastRejection).isLessThan(60 + 4 * 5);
+    }
+
+    @Test
     void instancesWithoutCallsDoNotKeepTheTurn() {
         Fleet fleet = fleet(true, 10, BUSY, (instance, second, call) -> second > 10 && second < 60)
                 .runUntil(40);

@@ -1,5 +1,7 @@
 package io.quorate.embedded.sim.recipes;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Entry;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.State;
@@ -129,7 +131,8 @@ final class BreakerWorkload implements Workload {
             List<Entry> reports = engine.committedBelow(CircuitBreaker.ROOT, engine.committedIndex()).values().stream()
                     .filter(entry -> entry.isSessionOwned() && session.id().equals(entry.owner()))
                     .toList();
-            return reports.size() == 1 && reports.get(0).value().utf8().contains("state=CLOSED");
+            return reports.size() == 1
+                    && requireNonNull(reports.get(0).value()).utf8().contains("state=CLOSED");
         }
     }
 
