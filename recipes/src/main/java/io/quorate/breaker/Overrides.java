@@ -7,7 +7,9 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.Update;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -57,13 +59,17 @@ final class Overrides {
         });
     }
 
-    private CompletableFuture<Boolean> delete() {
+    /** Also deletes the keys of an unused breaker, because the audit record takes the room that the override frees. */
+    private CompletableFuture<Void> delete() {
+        List<Key> parents = new BreakerEntries(key.parent().orElseThrow()).parentKeys();
         return Update.run(
-                context,
-                key,
-                entry -> Update.delete(true)
-                        .recordedAs(
-                                context.auditLog().action("breaker clear", name).replacing(describe(entry))));
+                        context,
+                        key,
+                        entry -> Update.delete(true)
+                                .recordedAs(context.auditLog()
+                                        .action("breaker clear", name)
+                                        .replacing(describe(entry))))
+                .thenCompose(done -> context.call(session -> RecipeKeys.removeEmpty(session, parents)));
     }
 
     private static String describe(Optional<Entry> entry) {
