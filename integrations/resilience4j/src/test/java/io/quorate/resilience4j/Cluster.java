@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import io.quorate.Quorate;
 import io.quorate.embedded.testing.VirtualClient;
 import io.quorate.embedded.testing.VirtualEnsemble;
 import java.io.IOException;
@@ -56,7 +57,10 @@ final class Cluster implements AutoCloseable {
     }
 
     CircuitBreaker shared(CircuitBreakerConfig.Builder config) {
-        return QuorateResilience4j.share(client().quorate(), registry(config)).circuitBreaker("bank");
+        Quorate quorate = client().quorate();
+        CircuitBreakerRegistry registry = registry(config);
+        QuorateResilience4j.share(quorate, registry);
+        return registry.circuitBreaker("bank");
     }
 
     VirtualClient client() {

@@ -432,7 +432,7 @@ final class CommandTableTest {
 
         assertThat(run(1, in("/", "breaker list")).out()).containsPattern("payments +partly-open +2 +1 +1 +0 +0");
         assertThat(run(0, in("/", "breaker show payments")).out())
-                .contains("open on: 1 of 2 instances", "shop-1    open ", "shop-2    closed ");
+                .contains("open on:   1 of 2 instances", "shop-1    open ", "shop-2    closed ");
 
         second.circuitBreaker("payments").transitionTo(CircuitBreaker.State.OPEN);
         OperatedShop.await(
