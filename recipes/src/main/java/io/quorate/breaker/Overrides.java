@@ -62,14 +62,17 @@ final class Overrides {
     /** Also deletes the keys of an unused breaker, because the audit record takes the room that the override frees. */
     private CompletableFuture<Void> delete() {
         List<Key> parents = new BreakerEntries(key.parent().orElseThrow()).parentKeys();
-        return Update.run(
-                        context,
-                        key,
-                        entry -> Update.delete(true)
-                                .recordedAs(context.auditLog()
-                                        .action("breaker clear", name)
-                                        .replacing(describe(entry))))
-                .thenCompose(done -> context.call(session -> RecipeKeys.removeEmpty(session, parents)));
+        CompletableFuture<Boolean> deletion = Update.run(
+                context,
+                key,
+                entry -> Update.delete(true)
+                        .recordedAs(
+                                context.auditLog().action("breaker clear", name).replacing(describe(entry))));
+        CompletableFuture<Void> result =
+                deletion.thenCompose(done -> context.call(session -> RecipeKeys.removeEmpty(session, parents)));
+        // A caller that has left must cause no further change.
+        result.whenComplete((done, failure) -> deletion.cancel(false));
+        return result;
     }
 
     private static String describe(Optional<Entry> entry) {

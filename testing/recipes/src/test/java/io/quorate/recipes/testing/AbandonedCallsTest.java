@@ -45,6 +45,7 @@ final class AbandonedCallsTest {
             // These calls remove empty parents after their change, which succeeds only while they are empty.
             "ConfigPublisher.delete", "Delete /config(-revisions)?/orders",
             "TaskQueue.delete", "Delete /tasks/orders[/a-z]*",
+            "CircuitBreaker.clearOverride(ByName)?", "Delete /breakers/[a-z]+(/instances)?",
             // The marker has no effect without a canary, and its removal withdraws the canary.
             "ConfigPublisher.rollOut", ".* /config/orders/.rollout-.*",
             // The client stores the initial permits for all of its waiters. This grants nothing.
