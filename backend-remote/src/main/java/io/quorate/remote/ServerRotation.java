@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerRotation implements HostProvider {
 
-    /** What the default session timeout gives each of three servers to accept a connection. */
+    /** The time that each of three servers has to accept a connection with the default session timeout. */
     private static final int LONGEST_WAIT_MILLIS = 5_000;
 
     private final HostProvider delegate;

@@ -20,7 +20,7 @@ final class StallCheck {
 
     private static final Logger log = BackendText.logger(StallCheck.class);
 
-    private static final Duration SHORTEST_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration MIN_REPLY_TIMEOUT = Duration.ofSeconds(1);
 
     /** Probes add load to a slow ensemble. After so many in a row, only one follows in each session timeout. */
     private static final int BURST = 3;
@@ -28,7 +28,7 @@ final class StallCheck {
     private final SessionContext context;
     private final Connection connection;
     private final long timeoutNanos;
-    private final Duration patience;
+    private final Duration replyTimeout;
     private @Nullable Subscription timer;
     private @Nullable Subscription probe;
     private long repliesSeen;
@@ -39,7 +39,7 @@ final class StallCheck {
         this.connection = connection;
         this.timeoutNanos = sessionTimeout.toNanos();
         Duration share = sessionTimeout.dividedBy(15);
-        this.patience = share.compareTo(SHORTEST_PATIENCE) > 0 ? share : SHORTEST_PATIENCE;
+        this.replyTimeout = share.compareTo(MIN_REPLY_TIMEOUT) > 0 ? share : MIN_REPLY_TIMEOUT;
         this.nextProbeAt = earliestCredit();
     }
 
@@ -48,7 +48,7 @@ final class StallCheck {
         if ((timer == null && probe == null) || !isSilent()) {
             stop();
             repliesSeen = context.requests().replies();
-            timer = context.eventLoop().schedule(this::check, patience);
+            timer = context.eventLoop().schedule(this::check, replyTimeout);
         }
     }
 

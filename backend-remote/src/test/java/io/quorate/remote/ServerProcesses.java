@@ -28,7 +28,7 @@ final class ServerProcesses implements AutoCloseable {
 
     static final int SIZE = 3;
 
-    /** What a write takes through a slow server. */
+    /** The duration of a write through a slow server. */
     private static final long SLOW_MILLIS = 3_500;
 
     enum Fault {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the instances of a circuit breaker have published, at one moment and for display.
+ * The override of a circuit breaker and the reports of its instances, at one moment and for display.
  *
  * @param override the stored override. An expired one stays until an instance removes it, see {@link #overrideAt}
  * @param overrideEndsAt when the override expires, by the clock of the client that has set it

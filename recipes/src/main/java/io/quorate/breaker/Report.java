@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the breaker of one instance publishes for the others.
+ * The state and the calls of one instance, as its breaker publishes them for the others.
  *
  * @param instance the owner name of the client
  * @param turn the number of its latest trial among those of all instances; 0 if it has made none since it opened

@@ -44,7 +44,7 @@ final class LockedMethod implements MethodInterceptor {
     /** How long a call waits for the backend to confirm the release. */
     private static final long RELEASE_TIMEOUT_MILLIS = 1_000;
 
-    /** What the default wait time adds to the session timeout, because a backend notices an expiry late. */
+    /** The default wait time adds this to the session timeout, because a backend notices an expiry late. */
     private static final Duration EXPIRY_MARGIN = Duration.ofSeconds(5);
 
     private final Method method;

@@ -23,7 +23,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
-/** What the caller of a busy lock sees by default. */
+/** The default wait time and HTTP status of a busy lock. */
 final class BusyLockTest {
 
     @RestController

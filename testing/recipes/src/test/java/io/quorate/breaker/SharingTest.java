@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What sharing adds to ordinary breakers, and what it must not do. The control is the same fleet without sharing. */
+/** Checks the benefits and the limits of sharing. The control is the same fleet without sharing. */
 final class SharingTest {
 
     private static final CircuitBreakerOptions DEFAULTS =
