@@ -64,12 +64,13 @@ import java.util.concurrent.CompletableFuture;
  * The operations for operators and their tools: they list and watch all recipes, and take locks and sessions away from
  * their owners. {@link Quorate#admin()} returns the instance of a client. Safe for use by many threads.
  *
- * <p>The methods for backups and moves block the calling thread, and an interrupt stops them. No other method blocks. A
- * future completes on the callback executor, at the latest after the operation timeout, so you may
- * {@linkplain CompletableFuture#join() join} it outside a callback. If the time is over, a read fails with
- * {@link TimeoutExceededException}, and a change with {@link OutcomeUnknownException} because it may have happened.
- * Once the client is closed, futures fail with {@link SessionClosedException}.
+ * <p>A blocking method returns at the latest after the operation timeout, except for backups and moves. If the time is
+ * over, a read throws {@link TimeoutExceededException}, and a change {@link OutcomeUnknownException} because it may
+ * have happened. So may a change that ends with an {@link InterruptedException}. Once the client is closed, each method
+ * throws {@link SessionClosedException}. The future of an {@code Async} method fails in the same ways, and completes on
+ * the callback executor.
  */
+@Incubating
 public final class Admin implements RecipeHost {
 
     /** The kinds of recipes. */
@@ -80,26 +81,21 @@ public final class Admin implements RecipeHost {
         READ_WRITE_LOCK,
         /** See {@link Quorate#semaphore}. */
         SEMAPHORE,
-        /** See {@link Quorate#leaderLatch} and {@link Quorate#leaderElection}. */
+        /** See {@link Quorate#leaderLatch} and {@link Quorate#startElection}. */
         LEADERSHIP,
         /** See {@link Quorate#joinGroup}. */
         GROUP,
-        /** See {@link Quorate#scheduledJob}. */
+        /** See {@link Quorate#startJob}. */
         JOB,
         /** See {@link ShardOwner}. */
-        @Incubating
         SHARDS,
         /** See {@link ServiceRegistration}. */
-        @Incubating
         SERVICE,
         /** See {@link TaskQueue}. */
-        @Incubating
         TASK_QUEUE,
         /** See {@link DistributedCountDownLatch}. */
-        @Incubating
         LATCH,
         /** See {@link DistributedBarrier}. */
-        @Incubating
         BARRIER,
         /** See {@link Quorate#atomicLong}. */
         ATOMIC_LONG,
@@ -180,13 +176,23 @@ public final class Admin implements RecipeHost {
      * 500 interventions of other code, such as an eviction or a pause. It omits the normal work of such code, such as a
      * publish.
      */
-    public CompletableFuture<List<AuditRecord>> auditLog() {
-        return requests.auditLog();
+    public List<AuditRecord> auditLog() throws InterruptedException {
+        return context.awaitForever(requests::auditLog);
+    }
+
+    /** Reads the audit log as {@link #auditLog} does, without blocking. */
+    public CompletableFuture<List<AuditRecord>> auditLogAsync() {
+        return context.onCallbackExecutor(requests.auditLog());
     }
 
     /** Describes the members or servers of the backend. An unavailable backend is an answer, not a failure. */
-    public CompletableFuture<BackendView> describe() {
-        return requests.describe();
+    public BackendView describe() throws InterruptedException {
+        return context.awaitForever(requests::describe);
+    }
+
+    /** Describes the backend as {@link #describe} does, without blocking. */
+    public CompletableFuture<BackendView> describeAsync() {
+        return context.onCallbackExecutor(requests.describe());
     }
 
     /** Returns the address of the backend and the namespace, for people. It needs no connection and has no secret. */
@@ -198,15 +204,29 @@ public final class Admin implements RecipeHost {
      * Finds out whether applications use the client's namespace, and which other ones they use. It lists the children
      * of at most 256 keys, and may open a second session for a moment.
      */
-    public CompletableFuture<Place> place() {
-        return requests.survey(PlaceSurvey::of);
+    public Place place() throws InterruptedException {
+        return context.awaitForever(() -> requests.survey(PlaceSurvey::of));
+    }
+
+    /** Examines the namespaces as {@link #place} does, without blocking. */
+    public CompletableFuture<Place> placeAsync() {
+        return context.onCallbackExecutor(requests.survey(PlaceSurvey::of));
     }
 
     /**
      * Lists the names of all recipes on the backend and namespace of the client. It takes several requests, and more if
      * many names have a slash.
      */
-    public CompletableFuture<Catalog> catalog() {
+    public Catalog catalog() throws InterruptedException {
+        return context.awaitForever(this::scan);
+    }
+
+    /** Lists the names as {@link #catalog} does, without blocking. */
+    public CompletableFuture<Catalog> catalogAsync() {
+        return context.onCallbackExecutor(scan());
+    }
+
+    private CompletableFuture<Catalog> scan() {
         Map<Kind, List<Key>> roots = new EnumMap<>(Kind.class);
         for (Kind kind : Kind.values()) {
             roots.put(kind, rootsOf(kind));
@@ -239,8 +259,13 @@ public final class Admin implements RecipeHost {
      * Lists the open sessions of all clients with the entries that they own. It reads all entries of the namespace. On
      * ZooKeeper, a session without entries is missing, and timeouts are not known.
      */
-    public CompletableFuture<List<OpenSession>> sessions() {
-        return requests.sessions();
+    public List<OpenSession> sessions() throws InterruptedException {
+        return context.awaitForever(requests::sessions);
+    }
+
+    /** Lists the sessions as {@link #sessions} does, without blocking. */
+    public CompletableFuture<List<OpenSession>> sessionsAsync() {
+        return context.onCallbackExecutor(requests.sessions());
     }
 
     /**
@@ -251,10 +276,15 @@ public final class Admin implements RecipeHost {
      * {@linkplain io.quorate.lease.Contended#requestRevocation ask it to release} first.
      *
      * @param contender from a view of the queue, such as {@code lock("orders").view()}
-     * @return completes with false if the contender had left before
+     * @return false if the contender had left before
      */
-    public CompletableFuture<Boolean> evict(Contender contender) {
-        return requests.evict(contender.owner(), contender.token(), contender.ticket());
+    public boolean evict(Contender contender) throws InterruptedException {
+        return context.awaitForever(() -> requests.evict(contender.owner(), contender.token(), contender.ticket()));
+    }
+
+    /** Evicts a contender as {@link #evict} does, without blocking. */
+    public CompletableFuture<Boolean> evictAsync(Contender contender) {
+        return context.onCallbackExecutor(requests.evict(contender.owner(), contender.token(), contender.ticket()));
     }
 
     /**
@@ -267,12 +297,22 @@ public final class Admin implements RecipeHost {
      * generators have none, so only a write during this call shows their use. The call waits 500 ms for an instance of
      * a job that is between two runs. If you have just used the name, wait for {@code closeAsync()} first.
      *
-     * @return completes with false if the name had no data. Fails with {@link IllegalStateException} if the name is in
-     *     use, or is an id generator that needs its {@linkplain IdGenerator#of floor}
+     * @return false if the name had no data
+     * @throws IllegalStateException if the name is in use, or is an id generator that needs its
+     *     {@linkplain IdGenerator#of floor}
      * @throws IllegalArgumentException for a configuration, a task queue, a latch or a breaker, which have their own
      *     calls
      */
-    public CompletableFuture<Boolean> delete(Kind kind, String name) {
+    public boolean delete(Kind kind, String name) throws InterruptedException {
+        return context.awaitForever(() -> deleteName(kind, name));
+    }
+
+    /** Deletes the data of a name as {@link #delete} does, without blocking. */
+    public CompletableFuture<Boolean> deleteAsync(Kind kind, String name) {
+        return context.onCallbackExecutor(deleteName(kind, name));
+    }
+
+    private CompletableFuture<Boolean> deleteName(Kind kind, String name) {
         requireNonNull(kind, "kind");
         requireNonNull(name, "name");
         List<Key> roots =
@@ -314,10 +354,15 @@ public final class Admin implements RecipeHost {
      * <p>The client learns of it within milliseconds and continues with a new session. Until then it may go on working,
      * as after {@link #evict}.
      *
-     * @return fails with {@link UnsupportedOperationException} if the backend cannot do this, as ZooKeeper
+     * @throws UnsupportedOperationException if the backend cannot do this, as ZooKeeper
      */
-    public CompletableFuture<Void> endSession(SessionId session) {
-        return requests.endSession(requireNonNull(session, "session"));
+    public void endSession(SessionId session) throws InterruptedException {
+        context.awaitForever(() -> requests.endSession(requireNonNull(session, "session")));
+    }
+
+    /** Ends a session as {@link #endSession} does, without blocking. */
+    public CompletableFuture<Void> endSessionAsync(SessionId session) {
+        return context.onCallbackExecutor(requests.endSession(requireNonNull(session, "session")));
     }
 
     /**
@@ -378,7 +423,6 @@ public final class Admin implements RecipeHost {
      *
      * @throws SessionClosedException if the client is closed
      */
-    @Incubating
     public Watcher<SortedMap<String, TaskQueueSnapshot>> watchTaskQueues() {
         return TaskQueue.watchAll(context);
     }
@@ -388,7 +432,6 @@ public final class Admin implements RecipeHost {
      *
      * @throws SessionClosedException if the client is closed
      */
-    @Incubating
     public Watcher<SortedMap<String, ServiceSnapshot>> watchServices() {
         return ServiceRegistration.watchAll(context);
     }
@@ -398,7 +441,6 @@ public final class Admin implements RecipeHost {
      *
      * @throws SessionClosedException if the client is closed
      */
-    @Incubating
     public Watcher<SortedMap<String, ShardMap>> watchShards() {
         return ShardOwner.watchAll(context);
     }

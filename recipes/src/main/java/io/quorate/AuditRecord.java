@@ -19,6 +19,7 @@ import java.time.Instant;
  * @param replaced describes the state before the action; never contains a value of a configuration
  * @param reason why the operator acted
  */
+@Incubating
 public record AuditRecord(
         Instant time,
         String statedOperator,

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record Commit(List<Guard> guards, List<Op> ops) {
 
     /** Checks the rules stated above. */
+    @ForAuthors
     public Commit {
         guards = guards.isEmpty()
                 ? List.of()
@@ -47,6 +48,13 @@ public record Commit(List<Guard> guards, List<Op> ops) {
         }
     }
 
+    /** Returns the changes, for backends. */
+    @Override
+    @ForAuthors
+    public List<Op> ops() {
+        return ops;
+    }
+
     /** Returns a builder without guards and operations. */
     public static Builder builder() {
         return new Builder();
@@ -66,6 +74,7 @@ public record Commit(List<Guard> guards, List<Op> ops) {
         }
 
         /** Adds an operation. */
+        @ForAuthors
         public Builder op(Op op) {
             requireNonNull(op.key(), "key");
             ops.add(op);

@@ -15,6 +15,7 @@ public sealed interface Guard {
      *
      * @param key the key
      */
+    @ForAuthors
     record Exists(Key key) implements Guard {
         @Override
         public String toString() {
@@ -28,6 +29,7 @@ public sealed interface Guard {
      * @param key the key
      * @param modRevision the {@link Entry#modRevision()} that was read
      */
+    @ForAuthors
     record Unchanged(Key key, long modRevision) implements Guard {
         @Override
         public String toString() {
@@ -41,6 +43,7 @@ public sealed interface Guard {
      * @param key the ticket's key
      * @param revision the ticket's revision, for the error message; the key alone is unique for ever
      */
+    @ForAuthors
     record HeldBy(Key key, long revision) implements Guard {
         @Override
         public String toString() {
@@ -54,6 +57,7 @@ public sealed interface Guard {
      *
      * @param parts the guards, at least one
      */
+    @ForAuthors
     record AllOf(List<Guard> parts) implements Guard {
 
         /** Copies the list and refuses an empty one. */

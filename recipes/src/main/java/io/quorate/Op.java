@@ -4,6 +4,7 @@ import io.quorate.internal.Printable;
 import org.jspecify.annotations.Nullable;
 
 /** One change in a {@link Commit}. */
+@ForAuthors
 public sealed interface Op {
 
     /** The expected revision that accepts any: the operation only requires the key to exist. */

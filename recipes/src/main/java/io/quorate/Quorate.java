@@ -10,6 +10,7 @@ import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
 import io.quorate.internal.Durations;
+import io.quorate.job.JobControl;
 import io.quorate.job.JobRun;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
@@ -58,8 +59,8 @@ import java.util.function.UnaryOperator;
  *
  * <p>The name of a recipe is one or more key segments, such as {@code orders/42}. All clients that use the same name on
  * the same backend and namespace share the recipe. Each method that takes a name throws {@link InvalidKeyException} if
- * it breaks the grammar of keys. Locks, read-write locks and semaphores are the exception: their name is any text that
- * is not empty.
+ * it breaks the grammar of keys. Locks, read-write locks and semaphores are the exception: their name is any string
+ * that is not empty.
  *
  * <p>Each stable recipe has one method here, with default settings. For other settings, use the builder of its
  * interface, as in {@code DistributedLock.builder("orders").suspensionPolicy(policy).build(quorate)}. Shards, task
@@ -105,6 +106,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /** Returns the operations for operators and their tools. */
+    @Incubating
     public Admin admin() {
         return admin;
     }
@@ -171,13 +173,16 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns an election that runs a task while it leads, with default options. It competes once it is started, and
-     * with all clients that use the same name on the same backend and namespace, latches included.
+     * Starts an election that runs a task while it leads, with default options. Returns at once. The election competes
+     * with all clients that use the same name on the same backend and namespace, latches included, until it or the
+     * client is closed. {@link LeaderElection#builder} has the options, and builds an election that you start later.
      *
-     * @see LeaderElection#builder
+     * @throws SessionClosedException if this client is closed
      */
-    public LeaderElection leaderElection(String name, LeaseTask<? super Leadership> task) {
-        return LeaderElection.builder(name).task(task).build(this);
+    public LeaderElection startElection(String name, LeaseTask<? super Leadership> task) {
+        LeaderElection election = LeaderElection.builder(name).task(task).build(this);
+        election.start();
+        return election;
     }
 
     /**
@@ -215,13 +220,28 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns a job that runs once for each due time in the whole cluster, with default options. It takes part once it
-     * is started, together with all jobs of the same name on the same backend and namespace.
+     * Starts a job that runs once for each due time in the whole cluster, with default options. Returns at once. Call
+     * it on every instance: all jobs of the same name on the same backend and namespace take turns, until they or their
+     * clients are closed. {@link ScheduledJob#builder} has the options, and builds a job that you start later.
      *
-     * @see ScheduledJob#builder
+     * @throws SessionClosedException if this client is closed
      */
-    public ScheduledJob scheduledJob(String name, Schedule schedule, LeaseTask<? super JobRun> task) {
-        return ScheduledJob.builder(name, schedule).task(task).build(this);
+    public ScheduledJob startJob(String name, Schedule schedule, LeaseTask<? super JobRun> task) {
+        ScheduledJob job = ScheduledJob.builder(name, schedule).task(task).build(this);
+        job.start();
+        return job;
+    }
+
+    /**
+     * Returns the means to pause, resume or trigger a job that any client has started. This client does not take part.
+     *
+     * @throws SessionClosedException if this client is closed
+     */
+    public JobControl job(String name) {
+        // A job that is never started uses neither its schedule nor its task.
+        return ScheduledJob.builder(name, after -> Optional.empty())
+                .task(run -> {})
+                .build(this);
     }
 
     /**
@@ -372,6 +392,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
          * @param name not blank; Quorate does not check it
          * @param reason may be empty; must contain no secret
          */
+        @Incubating
         public Builder operator(String name, String reason) {
             requireNonNull(reason, "reason");
             if (requireNonNull(name, "name").isBlank()) {
@@ -429,6 +450,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
          * default. The entry lets commands tell the namespace from a mistyped one while all locks are free. Turn it off
          * in a tool whose user types the namespace.
          */
+        @ForAuthors
         public Builder marksNamespace(boolean marks) {
             session = session.toBuilder().marksNamespace(marks).build();
             return this;

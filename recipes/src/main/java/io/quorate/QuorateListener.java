@@ -46,5 +46,6 @@ public interface QuorateListener {
      *
      * @param count the number of events since the last one that the listener received
      */
+    @Incubating
     record EventsDropped(long count) implements Event {}
 }

@@ -6,12 +6,7 @@ import io.quorate.recipe.RecipeHandle;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Backend;
-import io.quorate.spi.BackendView;
 import io.quorate.spi.Backends;
-import io.quorate.spi.OpenSession;
-import io.quorate.spi.Place;
-import io.quorate.spi.SessionEvent;
-import io.quorate.spi.SessionState;
 import java.util.Set;
 
 final class ApiTest extends ApiContract {
@@ -22,11 +17,6 @@ final class ApiTest extends ApiContract {
         return Set.of(
                 Backend.class,
                 Backends.class,
-                BackendView.class,
-                OpenSession.class,
-                Place.class,
-                SessionEvent.class,
-                SessionState.class,
                 CompetingRecipe.class,
                 RecipeHost.class,
                 RecipeHandle.class,

@@ -1,6 +1,9 @@
 package io.quorate.embedded;
 
+import io.quorate.Incubating;
+
 /** The kinds of {@linkplain MemberStatus#alerts problems} that a running member reports. */
+@Incubating
 public enum AlertKind {
     /** The member has set damaged files aside. This lasts until its next start. */
     DAMAGED_FILES,

@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Incubating;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Doubt;
 import io.quorate.embedded.log.StorageException;
@@ -40,6 +41,7 @@ import java.util.Set;
  *
  * <p>Each method blocks on the disk. Not thread-safe.
  */
+@Incubating
 public final class ClusterRecovery implements AutoCloseable {
 
     /** The longest time for which a client of the old cluster can rely on a lease after that cluster has stopped. */

@@ -259,6 +259,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /** Returns the recent status of the members, in the order of their ids. Never blocks. */
+    @Incubating
     public List<MemberStatus> status() {
         return status.members;
     }

@@ -428,6 +428,7 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /** Returns the recent status of this member. Never blocks. */
+    @Incubating
     public MemberStatus status() {
         return supervisor.status();
     }
@@ -436,6 +437,7 @@ public final class EnsembleMember implements AutoCloseable {
      * Returns all members with the state that each has last reported to this one, at most an election timeout ago.
      * Never blocks.
      */
+    @Incubating
     public BackendView describe() {
         return supervisor.describe();
     }
@@ -463,6 +465,7 @@ public final class EnsembleMember implements AutoCloseable {
      * Returns the metrics that {@link #register} shows over JMX, for other monitoring. Each call of their methods
      * returns the present value.
      */
+    @Incubating
     public EnsembleMemberMXBean metrics() {
         return new MemberAttributes(config, supervisor, network, () -> backups.flatMap(ScheduledBackups::age));
     }
@@ -601,6 +604,7 @@ public final class EnsembleMember implements AutoCloseable {
      * Returns how many connections to this member's port were closed because they had not proved in time to be a
      * member's.
      */
+    @Incubating
     public long refusedConnections() {
         return network.refusedConnections();
     }

@@ -1,5 +1,6 @@
 package io.quorate.embedded;
 
+import io.quorate.Incubating;
 import java.util.List;
 import java.util.Map;
 
@@ -8,6 +9,7 @@ import java.util.Map;
  *
  * @see EnsembleMember#register
  */
+@Incubating
 public interface EnsembleMemberMXBean {
 
     /** Returns the name of the cluster. */

@@ -1,5 +1,6 @@
 package io.quorate.embedded;
 
+import io.quorate.Incubating;
 import io.quorate.embedded.member.Alerts;
 import io.quorate.embedded.member.DiskMetrics;
 import io.quorate.embedded.member.Lifecycle;
@@ -32,6 +33,7 @@ import java.util.OptionalLong;
  * @param alerts the problems of the running member that need an operator. An alert ends with its cause
  * @param failure why it failed, if it did
  */
+@Incubating
 public record MemberStatus(
         int id,
         Condition condition,

@@ -3,6 +3,7 @@ package io.quorate.embedded;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.Incubating;
 import io.quorate.embedded.session.Environment;
 import io.quorate.embedded.transport.AddressBook;
 import io.quorate.embedded.transport.BootstrapStatus;
@@ -27,6 +28,7 @@ import java.util.TreeSet;
  * call opens a connection and closes it. If the configuration has the identity of the member that is added, the
  * ensemble records that. Thread-safe.
  */
+@Incubating
 public final class RemoteMember {
 
     private static final int MAX_TEXT = 256;

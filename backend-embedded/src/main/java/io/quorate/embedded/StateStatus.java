@@ -1,5 +1,6 @@
 package io.quorate.embedded;
 
+import io.quorate.Incubating;
 import io.quorate.embedded.member.Member;
 
 /**
@@ -10,6 +11,7 @@ import io.quorate.embedded.member.Member;
  * @param limitBytes the heap that they may take, which depends on the smallest heap of all members; writes that need
  *     more are refused
  */
+@Incubating
 public record StateStatus(long entries, long bytes, long limitBytes) {
 
     static final StateStatus NONE = new StateStatus(0, 0, 0);

@@ -131,7 +131,8 @@ final class BlockedCallbacksTable {
                     lock(user).acquire(LONG).onLost(user::returning);
                     user.other
                             .admin()
-                            .evict(user.other.lock(user.name).view().holders().get(0));
+                            .evictAsync(
+                                    user.other.lock(user.name).view().holders().get(0));
                 }),
                 new Row("LockLease.onRevokeRequested", user -> {
                     user.event = () -> user.other.lock(user.name).requestRevocationAsync("a test");

@@ -31,7 +31,7 @@ final class ManyLocksTest extends RecipeContract implements OnOneMember {
 
         LockLease evicted = await(client.lock("one-more").acquireAsync());
         await(other.admin()
-                .evict(await(other.lock("one-more").viewAsync()).holders().get(0)));
+                .evictAsync(await(other.lock("one-more").viewAsync()).holders().get(0)));
         LockLease successor = await(other.lock("one-more").acquireAsync());
         eventually(() -> !evicted.isHeld(), "the holder notices its eviction");
 

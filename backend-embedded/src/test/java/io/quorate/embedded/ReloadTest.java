@@ -37,10 +37,8 @@ final class ReloadTest {
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1).start();
                 Quorate client =
                         openReloaded(hasOwnExecutor ? builder.callbackExecutor(executor) : builder, ensemble)) {
-            client.leaderElection("reports", leadership -> note.accept("leader task"))
-                    .start();
-            client.scheduledJob("export", Schedule.every(Duration.ofSeconds(1)), run -> note.accept("job"))
-                    .start();
+            client.startElection("reports", leadership -> note.accept("leader task"));
+            client.startJob("export", Schedule.every(Duration.ofSeconds(1)), run -> note.accept("job"));
             allSeen.await();
         } finally {
             executor.shutdown();

@@ -169,7 +169,7 @@ final class WayOutTest {
                         lease.closeAsync().get();
                     }
                     // The deletion of a job waits for its instances, so the waits overlap.
-                    deletions.add(client.admin().delete(kind, prefix + n));
+                    deletions.add(client.admin().deleteAsync(kind, prefix + n));
                     if (kind != Kind.JOB || deletions.size() == 20 || n == handles.size() - 1) {
                         deletions.forEach(CompletableFuture::join);
                         deletions.clear();

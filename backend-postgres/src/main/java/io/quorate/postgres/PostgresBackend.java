@@ -116,16 +116,19 @@ public final class PostgresBackend implements Backend {
      * have to wait and the transactions that block them, and an old snapshot that keeps dead rows from being removed.
      */
     @Override
+    @ForAuthors
     public CompletableFuture<BackendView> describe() {
         return exchanges.describe();
     }
 
     @Override
+    @ForAuthors
     public CompletableFuture<List<OpenSession>> sessions() {
         return operator.sessions();
     }
 
     @Override
+    @ForAuthors
     public CompletableFuture<Void> endSession(SessionId session) {
         return operator.endSession(requireNonNull(session, "session"));
     }

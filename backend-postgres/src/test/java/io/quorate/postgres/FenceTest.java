@@ -138,10 +138,8 @@ final class FenceTest extends ServerTest {
         CountDownLatch end = new CountDownLatch(1);
         own(end::countDown);
         switch (recipe) {
-            case "leader" -> holder.leaderElection("a", handingOver(lease, end)).start();
-            case "job" ->
-                holder.scheduledJob("a", Schedule.every(Duration.ofSeconds(1)), handingOver(lease, end))
-                        .start();
+            case "leader" -> holder.startElection("a", handingOver(lease, end));
+            case "job" -> holder.startJob("a", Schedule.every(Duration.ofSeconds(1)), handingOver(lease, end));
             default ->
                 ShardOwner.builder("a", 1)
                         .task(handingOver(lease, end))

@@ -116,6 +116,7 @@ public final class ZooKeeperBackend implements Backend {
      * processes describes all members.
      */
     @Override
+    @ForAuthors
     public CompletableFuture<BackendView> describe() {
         requireOpen();
         return servers.statuses().thenApply(statuses -> {

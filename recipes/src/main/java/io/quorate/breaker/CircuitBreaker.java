@@ -107,6 +107,7 @@ public interface CircuitBreaker {
      * @return completes on the callback executor when the client knows the states. It never completes while the backend
      *     is down, so wait with a timeout. It fails with {@link SessionClosedException} if the client is closed
      */
+    @ForAuthors
     static CompletableFuture<Void> connect(RecipeHost host) {
         try {
             return host.context()

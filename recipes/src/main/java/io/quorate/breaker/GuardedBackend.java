@@ -1,5 +1,6 @@
 package io.quorate.breaker;
 
+import io.quorate.ForAuthors;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
@@ -92,6 +93,7 @@ public final class GuardedBackend implements Backend {
 
     /** Opens a session. The guard never refuses this. */
     @Override
+    @ForAuthors
     public CompletableFuture<Session> open(SessionOptions options) {
         CompletableFuture<Session> opening = backend.open(options);
         CompletableFuture<Session> result = new CompletableFuture<>();
@@ -121,16 +123,19 @@ public final class GuardedBackend implements Backend {
     }
 
     @Override
+    @ForAuthors
     public CompletableFuture<BackendView> describe() {
         return backend.describe();
     }
 
     @Override
+    @ForAuthors
     public CompletableFuture<List<OpenSession>> sessions() {
         return backend.sessions();
     }
 
     @Override
+    @ForAuthors
     public CompletableFuture<Void> endSession(SessionId session) {
         return backend.endSession(session);
     }

@@ -34,8 +34,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the requests of operators. Each future completes on the callback executor, at the latest after the
- * operation timeout or when the client closes. Safe for use by many threads.
+ * Carries out the requests of operators. Each future completes on a thread that must not block, at the latest after the
+ * operation timeout or when the client closes. Cancelling it cancels the request. Safe for use by many threads.
  */
 public final class AdminRequests {
 
@@ -193,6 +193,6 @@ public final class AdminRequests {
             closing.close();
             answer.cancel(false);
         });
-        return context.onCallbackExecutor(result);
+        return result;
     }
 }

@@ -91,6 +91,7 @@ public interface Membership extends RecipeHandle {
      * Returns a future that completes when the backend lists this member with its latest data. It fails if the
      * membership is closed before that. It may complete on an event loop, so dependent stages must not block.
      */
+    @ForAuthors
     CompletableFuture<Void> whenWritten();
 
     /** Collects the settings of a membership. Reusable, but not safe for use by many threads. */

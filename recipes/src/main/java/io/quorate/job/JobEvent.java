@@ -1,5 +1,6 @@
 package io.quorate.job;
 
+import io.quorate.Incubating;
 import io.quorate.QuorateListener;
 import io.quorate.internal.Printable;
 import java.time.Duration;
@@ -7,6 +8,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** An event of a scheduled job. A {@link QuorateListener} receives it. Later releases may add events. */
+@Incubating
 public sealed interface JobEvent extends QuorateListener.Event {
 
     /** Returns the {@linkplain QuorateListener.Event#familyOf family} of the name. */

@@ -6,9 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.ForAuthors;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
-import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
-import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
 import io.quorate.internal.Durations;
 import io.quorate.leader.Leadership;
@@ -43,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for use by many threads.
  */
-public interface ScheduledJob extends CompetingRecipe {
+public interface ScheduledJob extends CompetingRecipe, JobControl {
 
     /** The key above the entries of all jobs, which hold their due times and runs. */
     @ForAuthors
@@ -86,74 +84,14 @@ public interface ScheduledJob extends CompetingRecipe {
                 Projection.byName(ROOT, entry -> new JobProjection()));
     }
 
+    @Override
+    String name();
+
     /** Returns the term of this instance if it starts the next run or runs the task. */
     Optional<Leadership> leadership();
 
     /** Returns whether this instance is in the queue and others are ahead. */
     boolean isWaiting();
-
-    /**
-     * Asks the backend for the state of the job in the whole cluster: its next due time, the run in progress, and the
-     * latest runs. {@link #watch} follows it. It also works once this instance of the job is closed.
-     *
-     * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
-     * @throws InterruptedException if the thread is interrupted while it waits for the answer
-     */
-    JobSnapshot view() throws InterruptedException;
-
-    /**
-     * Asks for the state of the job as {@link #view()} does, without blocking. The future completes on the callback
-     * executor of the client.
-     */
-    CompletableFuture<JobSnapshot> viewAsync();
-
-    /**
-     * Asks for one run as soon as possible, on the instance that leads; during a run, after its end. A second request
-     * before that run begins has no effect. A paused job runs as well.
-     *
-     * @throws OutcomeUnknownException if the backend did not confirm the request in time
-     * @throws InterruptedException if the thread is interrupted while it waits; the run may take place
-     */
-    void runNow() throws InterruptedException;
-
-    /**
-     * Asks for one run as {@link #runNow()} does, without blocking. The future completes on the callback executor of
-     * the client.
-     */
-    CompletableFuture<Void> runNowAsync();
-
-    /**
-     * Lets no instance start a run until {@link #resume()}. A run in progress continues. Due times that pass meanwhile
-     * are skipped. The pause survives the restart of all instances.
-     *
-     * @param reason why, for people; not blank, at most {@value JobSnapshot.Pause#MAX_REASON} characters without
-     *     control or invisible ones
-     * @throws IllegalArgumentException if the reason breaks these rules
-     * @throws OutcomeUnknownException if the backend did not confirm the pause in time
-     * @throws InterruptedException if the thread is interrupted while it waits; the job may be paused
-     */
-    void pause(String reason) throws InterruptedException;
-
-    /**
-     * Pauses the job as {@link #pause} does, without blocking. The future completes on the callback executor of the
-     * client.
-     */
-    CompletableFuture<Void> pauseAsync(String reason);
-
-    /**
-     * Ends a pause. Due times that passed during the pause are skipped. Runs that still had to be repeated or made up
-     * when the pause began come first.
-     *
-     * @throws OutcomeUnknownException if the backend did not confirm it in time
-     * @throws InterruptedException if the thread is interrupted while it waits; the pause may be over
-     */
-    void resume() throws InterruptedException;
-
-    /**
-     * Ends a pause as {@link #resume()} does, without blocking. The future completes on the callback executor of the
-     * client.
-     */
-    CompletableFuture<Void> resumeAsync();
 
     /**
      * Takes no further part. Idempotent.

@@ -87,10 +87,8 @@ final class Candidacy {
             Listener listener) {
         this.context = context;
         this.what = kind + " '" + name + "'";
-        // The user of a job or a shard has not asked for a leader.
-        String held = kind.startsWith("leader ") ? "the leadership of '" + name + "'" : "the lease of " + what;
         WaitQueue.Builder builder = WaitQueue.builder(name, queue)
-                .description(held)
+                .description(settings.isPart() ? "the lease of " + what : "the leadership of '" + name + "'")
                 .label(LABEL)
                 .suspensionPolicy(settings.suspensionPolicy());
         settings.address().ifPresent(text -> builder.field(TicketNote.ADDRESS, text));

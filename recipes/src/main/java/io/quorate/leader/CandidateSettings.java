@@ -15,12 +15,17 @@ import java.util.Optional;
  * @param address the address that the candidate announces
  * @param firstDelay the pause after the first failure
  * @param longestDelay the limit up to which further failures double the pause
+ * @param isPart whether a job or a shard uses the candidate; its messages then speak of a lease, not of a leadership
  */
 record CandidateSettings(
-        Optional<String> address, SuspensionPolicy suspensionPolicy, Duration firstDelay, Duration longestDelay) {
+        Optional<String> address,
+        SuspensionPolicy suspensionPolicy,
+        Duration firstDelay,
+        Duration longestDelay,
+        boolean isPart) {
 
     static final CandidateSettings DEFAULTS = new CandidateSettings(
-            Optional.empty(), SuspensionPolicy.UNTIL_DEADLINE, Duration.ofMillis(100), Duration.ofSeconds(10));
+            Optional.empty(), SuspensionPolicy.UNTIL_DEADLINE, Duration.ofMillis(100), Duration.ofSeconds(10), false);
 
     private static final int MAX_ADDRESS = 255;
 
@@ -30,11 +35,11 @@ record CandidateSettings(
             throw new IllegalArgumentException("the address must have 1 to " + MAX_ADDRESS
                     + " characters, none of them a control character or an invisible one");
         }
-        return new CandidateSettings(Optional.of(text), suspensionPolicy, firstDelay, longestDelay);
+        return new CandidateSettings(Optional.of(text), suspensionPolicy, firstDelay, longestDelay, isPart);
     }
 
     CandidateSettings withSuspensionPolicy(SuspensionPolicy policy) {
-        return new CandidateSettings(address, requireNonNull(policy, "policy"), firstDelay, longestDelay);
+        return new CandidateSettings(address, requireNonNull(policy, "policy"), firstDelay, longestDelay, isPart);
     }
 
     CandidateSettings withRetryDelay(Duration first, Duration longest) {
@@ -47,7 +52,11 @@ record CandidateSettings(
             throw new IllegalArgumentException("the longest retry delay must be at least the first, "
                     + Durations.format(first) + ", but is " + Durations.format(longest));
         }
-        return new CandidateSettings(address, suspensionPolicy, first, longest);
+        return new CandidateSettings(address, suspensionPolicy, first, longest, isPart);
+    }
+
+    CandidateSettings asPart() {
+        return new CandidateSettings(address, suspensionPolicy, firstDelay, longestDelay, true);
     }
 
     Backoff newBackoff() {

@@ -56,6 +56,7 @@ public interface LeaderElection extends Candidate {
      *
      * @return completes with false if the election had to abandon the task
      */
+    @ForAuthors
     CompletableFuture<Boolean> stopAsync();
 
     /**
@@ -200,6 +201,7 @@ public interface LeaderElection extends Candidate {
         public Builder partOf(String kind, Key queue) {
             this.kind = requireNonNull(kind, "kind");
             this.queue = requireNonNull(queue, "queue");
+            this.settings = settings.asPart();
             return this;
         }
 

@@ -1,5 +1,6 @@
 package io.quorate.leader;
 
+import io.quorate.ForAuthors;
 import io.quorate.Subscription;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LeaseTask;
@@ -46,5 +47,6 @@ public interface Leadership extends Lease {
      *     work throws an exception after that request. It fails with {@link io.quorate.SessionClosedException} if the
      *     client is closed
      */
+    @ForAuthors
     CompletableFuture<Void> runOnThread(LeaseTask<? super Leadership> task);
 }

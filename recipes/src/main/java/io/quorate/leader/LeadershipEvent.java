@@ -1,5 +1,6 @@
 package io.quorate.leader;
 
+import io.quorate.Incubating;
 import io.quorate.QuorateException;
 import io.quorate.QuorateListener;
 import io.quorate.internal.Printable;
@@ -7,6 +8,7 @@ import io.quorate.lease.Lease.LossCause;
 import java.time.Duration;
 
 /** An event of a candidate for a leadership. A {@link QuorateListener} receives it. Later releases may add events. */
+@Incubating
 public sealed interface LeadershipEvent extends QuorateListener.Event {
 
     /** Returns the {@linkplain QuorateListener.Event#familyOf family} of the name. */

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <L> the lease
  */
+@SuppressWarnings("overloads") // Action extends LeaseTask, so a lambda is never ambiguous.
 public interface Acquirable<L extends LockLease> {
 
     /**
@@ -87,12 +88,13 @@ public interface Acquirable<L extends LockLease> {
      * @param atMost how long to wait, as for {@link #acquire(Duration)}
      * @param task gets the lease, for its token and its guard. If it downgrades the lease, it must check and close the
      *     new one
+     * @throws E the task's own checked exception, unchanged, unless the lease was lost
      * @throws InterruptedException if the thread is interrupted while it waits, or if the task throws it
      * @throws TimeoutExceededException if the time is over; the task has not begun then
      * @throws OwnershipLostException if the lease was lost before the task ended; the task may have had its effects
      * @throws BackendUnavailableException if no session could be opened
      */
-    default void run(Duration atMost, Action<? super L> task) throws InterruptedException {
+    default <E extends Exception> void run(Duration atMost, Action<? super L, E> task) throws E, InterruptedException {
         requireNonNull(task, "task");
         call(atMost, lease -> {
             task.run(lease);
@@ -101,18 +103,41 @@ public interface Acquirable<L extends LockLease> {
     }
 
     /** Runs a task as {@link #run(Duration, Action)} does, and waits for the lease as long as it takes. */
-    default void run(Action<? super L> task) throws InterruptedException {
-        // Without this method, "lock.run { }" in Kotlin would call the standard library and take no lock.
+    default <E extends Exception> void run(Action<? super L, E> task) throws E, InterruptedException {
         run(ChronoUnit.FOREVER.getDuration(), task);
     }
 
-    /** Acquires a lease, calls the task, and releases it, as {@link #run} does. Returns the result of the task. */
-    default <T extends @Nullable Object> T call(Duration atMost, Computation<? super L, T> task)
-            throws InterruptedException {
+    /**
+     * Runs a task as {@link #run(Duration, Action)} does. A lambda in Java chooses that method. Kotlin chooses this
+     * one, because it cannot infer the type of an exception.
+     */
+    default void run(Duration atMost, LeaseTask<? super L> task) throws Exception {
+        requireNonNull(task, "task");
+        run(atMost, lease -> task.run(lease));
+    }
+
+    /** Runs a task as {@link #run(Duration, LeaseTask)} does, and waits for the lease as long as it takes. */
+    default void run(LeaseTask<? super L> task) throws Exception {
+        // Without this method, "lock.run { }" in Kotlin would not compile.
+        run(ChronoUnit.FOREVER.getDuration(), task);
+    }
+
+    /**
+     * Acquires a lease, calls the task, and releases it, as {@link #run(Duration, Action)} does. Returns the result of
+     * the task. In Kotlin, write {@code call<_, Exception>}.
+     */
+    default <T extends @Nullable Object, E extends Exception> T call(Duration atMost, Computation<? super L, T, E> task)
+            throws E, InterruptedException {
         requireNonNull(task, "task");
         try (L lease = acquire(atMost)) {
             return new BlockingRun().call(lease, task);
         }
+    }
+
+    /** Calls a task as {@link #call(Duration, Computation)} does, and waits for the lease as long as it takes. */
+    default <T extends @Nullable Object, E extends Exception> T call(Computation<? super L, T, E> task)
+            throws E, InterruptedException {
+        return call(ChronoUnit.FOREVER.getDuration(), task);
     }
 
     /**
@@ -157,12 +182,14 @@ public interface Acquirable<L extends LockLease> {
      * The task of {@link Acquirable#run}.
      *
      * @param <L> the lease
+     * @param <E> the checked exception of the task, which the compiler infers
      */
     @FunctionalInterface
-    interface Action<L> {
+    interface Action<L extends Lease, E extends Exception> extends LeaseTask<L> {
 
-        /** Does the work under a lease. */
-        void run(L lease) throws InterruptedException;
+        /** Does the work under a lease, on the caller's thread. */
+        @Override
+        void run(L lease) throws E, InterruptedException;
     }
 
     /**
@@ -170,11 +197,12 @@ public interface Acquirable<L extends LockLease> {
      *
      * @param <L> the lease
      * @param <T> the result
+     * @param <E> the checked exception of the task, which the compiler infers
      */
     @FunctionalInterface
-    interface Computation<L, T extends @Nullable Object> {
+    interface Computation<L, T extends @Nullable Object, E extends Exception> {
 
         /** Computes the result under a lease. */
-        T call(L lease) throws InterruptedException;
+        T call(L lease) throws E, InterruptedException;
     }
 }

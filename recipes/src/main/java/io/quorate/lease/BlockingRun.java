@@ -13,8 +13,8 @@ final class BlockingRun {
     private boolean isOver;
     private boolean hasInterrupted;
 
-    <L extends Lease, T extends @Nullable Object> T call(L lease, Acquirable.Computation<? super L, T> task)
-            throws InterruptedException {
+    <L extends Lease, T extends @Nullable Object, E extends Exception> T call(
+            L lease, Acquirable.Computation<? super L, T, E> task) throws E, InterruptedException {
         Subscription loss = lease.onLost(cause -> interrupt());
         try {
             T value;

@@ -1,7 +1,7 @@
 package io.quorate.lease;
 
 /**
- * Work that a recipe runs under a lease, on a thread of its own.
+ * Work that a recipe runs under a lease. An election, a job or a shard gives it a thread of its own.
  *
  * @param <L> the kind of lease, such as a leadership or a shard
  */

@@ -1,11 +1,13 @@
 package io.quorate.lease;
 
+import io.quorate.Incubating;
 import io.quorate.QuorateListener;
 import io.quorate.internal.Printable;
 import io.quorate.lease.Lease.LossCause;
 import java.time.Duration;
 
 /** An event of a lock or a semaphore. A {@link QuorateListener} receives it. Later releases may add events. */
+@Incubating
 public sealed interface LockEvent extends QuorateListener.Event {
 
     /** Returns the {@linkplain QuorateListener.Event#familyOf family} of the name. */

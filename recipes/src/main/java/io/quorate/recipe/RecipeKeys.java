@@ -37,6 +37,9 @@ public final class RecipeKeys {
      * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys, or the key would be too long
      */
     public static Key of(Key recipe, String name) {
+        if (name.isEmpty()) {
+            throw InvalidKeyException.emptyName();
+        }
         Key plain = recipe.resolve(name);
         String relative = name.startsWith("/") ? name.substring(1) : name;
         if (relative.indexOf('/') < 0 && relative.indexOf('~') < 0 && !TicketName.isReserved(relative)) {
@@ -92,7 +95,7 @@ public final class RecipeKeys {
     }
 
     /**
-     * Returns the key of a queue whose name may be any text, such as a business key. A name that
+     * Returns the key of a queue whose name may be any string, such as a business key. A name that
      * {@link #ofQueue(RecipeHost, Key, String)} accepts has that key. Any other one is escaped into one segment that
      * ends with {@code ~2}.
      *

@@ -54,6 +54,7 @@ public interface Backend extends AutoCloseable {
      * <p>The answer may be out of date when it arrives. It never fails because the service is down; an unreachable
      * member is listed as such.
      */
+    @ForAuthors
     CompletableFuture<BackendView> describe();
 
     /**
@@ -61,6 +62,7 @@ public interface Backend extends AutoCloseable {
      * that does not know them, or cannot reach its servers at the moment, returns none.
      * {@link io.quorate.Admin#sessions()} adds the sessions that own entries.
      */
+    @ForAuthors
     default CompletableFuture<List<OpenSession>> sessions() {
         return CompletableFuture.completedFuture(List.of());
     }
@@ -72,6 +74,7 @@ public interface Backend extends AutoCloseable {
      * @return completes once the entries of the session are gone; fails with {@link UnsupportedOperationException} if
      *     only its own client can end a session
      */
+    @ForAuthors
     default CompletableFuture<Void> endSession(SessionId session) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException(
                 "this backend lets only its own client end a session: stop that process, "

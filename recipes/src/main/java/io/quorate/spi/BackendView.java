@@ -1,5 +1,6 @@
 package io.quorate.spi;
 
+import io.quorate.ForAuthors;
 import io.quorate.internal.Printable;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.OptionalLong;
  * @param cluster the name of the cluster, if it has one
  * @param failuresTolerated how many more voters may fail before the quorum is lost, if known; 0 without a quorum
  */
+@ForAuthors
 public record BackendView(
         String kind, boolean available, List<Member> members, Optional<String> cluster, OptionalInt failuresTolerated) {
 

@@ -2,6 +2,7 @@ package io.quorate.spi;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.internal.Printable;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param timeout its timeout, if known
  * @param entries the keys of the entries that vanish with it
  */
+@ForAuthors
 public record OpenSession(SessionId id, Optional<String> owner, Optional<Duration> timeout, List<Key> entries) {
 
     /** Escapes foreign text in the owner name, and copies the list. */

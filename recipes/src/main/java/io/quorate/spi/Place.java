@@ -1,5 +1,6 @@
 package io.quorate.spi;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.internal.Printable;
 import io.quorate.internal.SimilarNames;
@@ -24,6 +25,7 @@ import java.util.Optional;
  * @param otherSessions the number of other sessions, in any namespace. On ZooKeeper, only those with the same path in
  *     their URI count
  */
+@ForAuthors
 public record Place(
         String name,
         Key namespace,

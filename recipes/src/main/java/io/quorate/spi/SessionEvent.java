@@ -1,5 +1,6 @@
 package io.quorate.spi;
 
+import io.quorate.ForAuthors;
 import io.quorate.QuorateException;
 import io.quorate.QuorateListener;
 import io.quorate.SessionId;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** An event of a client's session. A {@link QuorateListener} receives it. Later releases may add events. */
+@ForAuthors
 public sealed interface SessionEvent extends QuorateListener.Event {
 
     /**

@@ -1,9 +1,12 @@
 package io.quorate.spi;
 
+import io.quorate.ForAuthors;
+
 /**
  * The state of a session: {@code CONNECTED} and {@code SUSPENDED} alternate until one of the terminal states
  * {@code EXPIRED} and {@code CLOSED} ends it for good.
  */
+@ForAuthors
 public enum SessionState {
     /** The session has a connection; operations are being served. */
     CONNECTED,

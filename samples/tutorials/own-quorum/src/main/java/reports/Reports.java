@@ -20,14 +20,14 @@ public class Reports {
             member.close();
         }));
 
-        quorate.leaderElection("reports", leadership -> {
+        quorate.startElection("reports", leadership -> {
             System.out.println("instance " + options.id() + " leads in term " + leadership.term());
             while (!leadership.shouldStop()) {
                 long number = quorate.atomicLong("reports").addAndGet(1);
                 System.out.println("instance " + options.id() + " writes report " + number);
                 Thread.sleep(1000);
             }
-        }).start();
+        });
 
         // Quorate's threads do not keep the process alive.
         Thread.currentThread().join();

@@ -36,14 +36,14 @@ final class AdminTest extends ModelClients {
     }
 
     private static List<CompletableFuture<?>> reads(Admin admin) {
-        return List.of(admin.describe(), admin.catalog(), admin.sessions());
+        return List.of(admin.describeAsync(), admin.catalogAsync(), admin.sessionsAsync());
     }
 
     private List<CompletableFuture<?>> changes(Admin admin) {
         DistributedLock lock = open("holder").lock("orders");
         await(lock.acquireAsync());
         Contender holder = await(lock.viewAsync()).holder().orElseThrow();
-        return List.of(admin.evict(holder), admin.endSession(holder.session()));
+        return List.of(admin.evictAsync(holder), admin.endSessionAsync(holder.session()));
     }
 
     private void allFail(List<CompletableFuture<?>> futures, Class<?> failure) {
@@ -84,21 +84,23 @@ final class AdminTest extends ModelClients {
         List<OpenSession> known = new ArrayList<>(List.of(named(new SessionId(76), "healthy"), named(stuck, "stuck")));
         Admin admin = openListing(() -> CompletableFuture.completedFuture(known));
 
-        await(admin.endSession(stuck));
+        await(admin.endSessionAsync(stuck));
         known.remove(1);
-        await(admin.endSession(stuck));
+        await(admin.endSessionAsync(stuck));
 
-        assertThat(await(admin.auditLog())).extracting(AuditRecord::replaced).containsExactly("stuck");
+        assertThat(await(admin.auditLogAsync()))
+                .extracting(AuditRecord::replaced)
+                .containsExactly("stuck");
     }
 
     @Test
     void endOfASessionIsRecordedIfItsOwnerIsUnknown() {
-        await(openListing(() -> CompletableFuture.failedFuture(refusal())).endSession(new SessionId(76)));
+        await(openListing(() -> CompletableFuture.failedFuture(refusal())).endSessionAsync(new SessionId(76)));
         Admin admin = openListing(() -> CompletableFuture.completedFuture(List.of()));
 
-        await(admin.endSession(new SessionId(77)));
+        await(admin.endSessionAsync(new SessionId(77)));
 
-        assertThat(await(admin.auditLog()))
+        assertThat(await(admin.auditLogAsync()))
                 .extracting(AuditRecord::action)
                 .containsExactly("session end", "session end");
     }
@@ -107,7 +109,7 @@ final class AdminTest extends ModelClients {
     void sessionsIncludeTheHolderOfALock() {
         await(open("holder").lock("orders").acquireAsync());
 
-        assertThat(await(open("operator").admin().sessions()))
+        assertThat(await(open("operator").admin().sessionsAsync()))
                 .extracting(OpenSession::owner)
                 .contains(Optional.of("holder"));
     }
@@ -120,7 +122,7 @@ final class AdminTest extends ModelClients {
         Admin admin = openAltered().admin();
         refuse("commit");
 
-        assertThatThrownBy(() -> await(admin.evict(holder))).isInstanceOf(BackendUnavailableException.class);
+        assertThatThrownBy(() -> await(admin.evictAsync(holder))).isInstanceOf(BackendUnavailableException.class);
     }
 
     private static OpenSession named(SessionId id, String owner) {

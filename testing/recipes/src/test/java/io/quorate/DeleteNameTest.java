@@ -27,7 +27,7 @@ final class DeleteNameTest extends ModelClients {
     private static final String NAME = "orders";
 
     private void assertRefused(Quorate client, Kind kind, String reason) {
-        assertThatThrownBy(() -> await(client.admin().delete(kind, NAME)))
+        assertThatThrownBy(() -> await(client.admin().deleteAsync(kind, NAME)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining(reason);
     }
@@ -49,9 +49,9 @@ final class DeleteNameTest extends ModelClients {
 
         await(lease.closeAsync());
         Admin admin = client.admin().asOperator("ann", "retired");
-        assertThat(await(admin.delete(Kind.SEMAPHORE, NAME))).isTrue();
-        assertThat(await(admin.delete(Kind.SEMAPHORE, NAME))).isFalse();
-        assertThat(await(admin.auditLog())).hasSize(1);
+        assertThat(await(admin.deleteAsync(Kind.SEMAPHORE, NAME))).isTrue();
+        assertThat(await(admin.deleteAsync(Kind.SEMAPHORE, NAME))).isFalse();
+        assertThat(await(admin.auditLogAsync())).hasSize(1);
         assertThat(await(client.semaphore(NAME).permitsAsync())).isOne();
         await(client.semaphore(NAME).acquireAsync());
     }
@@ -61,7 +61,7 @@ final class DeleteNameTest extends ModelClients {
         Quorate client = open("client");
         await(client.semaphore("a//b").setPermitsAsync(3));
 
-        assertThat(await(client.admin().delete(Kind.SEMAPHORE, "a//b"))).isTrue();
+        assertThat(await(client.admin().deleteAsync(Kind.SEMAPHORE, "a//b"))).isTrue();
     }
 
     @Test
@@ -135,9 +135,9 @@ final class DeleteNameTest extends ModelClients {
     void slowerOfTwoDeletionsFindsNoData() {
         Quorate fast = open("fast");
         await(fast.atomicLong(NAME).addAndGetAsync(1));
-        Quorate slow = overtakenBy(() -> fast.admin().delete(Kind.ATOMIC_LONG, NAME));
+        Quorate slow = overtakenBy(() -> fast.admin().deleteAsync(Kind.ATOMIC_LONG, NAME));
 
-        assertThat(await(slow.admin().delete(Kind.ATOMIC_LONG, NAME))).isFalse();
+        assertThat(await(slow.admin().deleteAsync(Kind.ATOMIC_LONG, NAME))).isFalse();
     }
 
     @Test
@@ -152,7 +152,7 @@ final class DeleteNameTest extends ModelClients {
         await(client.commitAsync(
                 Commit.builder().create(root.child("plan"), Bytes.EMPTY).build()));
 
-        assertThat(await(client.admin().delete(Kind.SHARDS, NAME))).isTrue();
+        assertThat(await(client.admin().deleteAsync(Kind.SHARDS, NAME))).isTrue();
         assertThat(await(client.getAsync(root))).isEmpty();
     }
 
@@ -161,7 +161,7 @@ final class DeleteNameTest extends ModelClients {
         Quorate client = open("client");
         long first = await(client.idGenerator(NAME).nextAsync());
         settle();
-        assertThat(await(client.admin().delete(Kind.ID_GENERATOR, NAME))).isTrue();
+        assertThat(await(client.admin().deleteAsync(Kind.ID_GENERATOR, NAME))).isTrue();
         assertThat(await(open("next").idGenerator(NAME).nextAsync())).isGreaterThan(first);
 
         await(IdGenerator.of(client, NAME, 1_000_000).nextAsync());
@@ -172,7 +172,7 @@ final class DeleteNameTest extends ModelClients {
     void recipeWithItsOwnCallIsRefused() {
         Admin admin = open("client").admin();
         for (Kind kind : List.of(Kind.CONFIG, Kind.TASK_QUEUE, Kind.LATCH, Kind.CIRCUIT_BREAKER)) {
-            assertThatThrownBy(() -> admin.delete(kind, NAME)).hasMessageContaining("; use ");
+            assertThatThrownBy(() -> admin.deleteAsync(kind, NAME)).hasMessageContaining("; use ");
         }
     }
 }

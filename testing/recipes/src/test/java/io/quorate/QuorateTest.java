@@ -76,7 +76,7 @@ final class QuorateTest {
         LeaderLatch latch = client.leaderLatch("a");
 
         for (ThrowingCallable call : List.<ThrowingCallable>of(
-                () -> client.leaderElection("a", null),
+                () -> client.startElection("a", null),
                 () -> LeaderElection.builder("a").asyncTask(null).build(client),
                 () -> latch.onElected(null),
                 () -> latch.onFailed(null),
@@ -112,7 +112,7 @@ final class QuorateTest {
                 .whenComplete((result, failure) -> assertThat(onCallbacks).isTrue()));
         Entry entry = model.await(client.getAsync(key)).orElseThrow();
         assertThat(entry.modRevision()).isEqualTo(created.revision());
-        assertThat(model.await(client.admin().describe()).available()).isTrue();
+        assertThat(model.await(client.admin().describeAsync()).available()).isTrue();
 
         Commit stale = Commit.builder()
                 .guard(Guard.unchanged(key, entry.modRevision() - 1))
@@ -148,8 +148,7 @@ final class QuorateTest {
         Quorate client = Quorate.builder()
                 .callbackExecutor(model.time().newEventLoop("callbacks"))
                 .openLazily(model.backend());
-        LeaderElection election = client.leaderElection("a", leadership -> {});
-        election.start();
+        LeaderElection election = client.startElection("a", leadership -> {});
 
         model.await(client.closeAsync());
 

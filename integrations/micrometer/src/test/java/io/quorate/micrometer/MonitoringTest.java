@@ -83,16 +83,15 @@ final class MonitoringTest {
     private void loseLock(Quorate quorate) throws InterruptedException {
         quorate.lock("orders/42").acquire();
         quorate.admin()
-                .evict(quorate.lock("orders/42").view().holder().orElseThrow())
+                .evictAsync(quorate.lock("orders/42").view().holder().orElseThrow())
                 .join();
         awaitSample("quorate_lock_last_loss_seconds", ".*E9");
     }
 
     private void failJob(Quorate quorate) throws InterruptedException {
-        try (ScheduledJob job = quorate.scheduledJob("report", Schedule.every(Duration.ofDays(1)), run -> {
+        try (ScheduledJob job = quorate.startJob("report", Schedule.every(Duration.ofDays(1)), run -> {
             throw new IllegalStateException("no paper");
         })) {
-            job.start();
             awaitSample("quorate_job_next_due_seconds", ".*E9");
             job.runNow();
             awaitSample("quorate_job_last_failure_seconds", ".*E9");

@@ -69,7 +69,7 @@ final class CachedHealth {
         Session session = quorate.context().openSession();
         long limit = session != null && session.state() == SessionState.CONNECTED ? LIMIT_MILLIS : LIMIT_MILLIS / 4;
         try {
-            BackendView view = quorate.admin().describe().get(limit, TimeUnit.MILLISECONDS);
+            BackendView view = quorate.admin().describeAsync().get(limit, TimeUnit.MILLISECONDS);
             Map<String, Object> members = new LinkedHashMap<>();
             view.members().forEach(member -> members.put(member.name(), details(member)));
             Map<String, Object> details = new LinkedHashMap<>();

@@ -195,7 +195,9 @@ final class AnnotatedBeansTest {
         application.registerBean(Report.class);
         application.registerBean(
                 ScheduledJob.class,
-                () -> application.quorate().scheduledJob("b", after -> Optional.empty(), run -> {}));
+                () -> ScheduledJob.builder("b", after -> Optional.empty())
+                        .task(run -> {})
+                        .build(application.quorate()));
         assertThat(application.started().run("b").outcome()).isEqualTo(JobSnapshot.Outcome.SUCCEEDED);
     }
 
@@ -260,10 +262,7 @@ final class AnnotatedBeansTest {
         SlowReport report = new SlowReport();
         application.registerBean(SlowReport.class, () -> report);
         RecipeLifecycle lifecycle = application.started().getBean(RecipeLifecycle.class);
-        application
-                .quorate()
-                .scheduledJob("a", after -> Optional.empty(), run -> {})
-                .runNow();
+        application.quorate().job("a").runNow();
         Thread stop = new Thread(lifecycle::stop);
         try {
             assertThat(report.begun).succeedsWithin(BareApplication.LIMIT);

@@ -8,8 +8,8 @@ import com.ulisesbocchio.jasyptspringbootstarter.JasyptSpringBootAutoConfigurati
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.embedded.testing.TestEnsemble;
+import io.quorate.job.JobControl;
 import io.quorate.job.JobRun;
-import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
@@ -22,7 +22,6 @@ import jakarta.persistence.Id;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -293,8 +292,7 @@ final class AnnotatedTransactionsTest {
             await().until(() -> context.getBean(CurrentLease.class).leads("billing"));
             assertFenced(context.getBean(Billing.class)::bill);
 
-            ScheduledJob job =
-                    context.getBean(Quorate.class).scheduledJob("report", after -> Optional.empty(), run -> {});
+            JobControl job = context.getBean(Quorate.class).job("report");
             job.runNow();
             await().untilAsserted(() ->
                     assertThat(job.view().runs()).anyMatch(run -> run.reason().contains("ended in the database")));

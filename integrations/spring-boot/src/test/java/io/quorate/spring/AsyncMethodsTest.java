@@ -276,7 +276,7 @@ final class AsyncMethodsTest {
         if (isShutdown) {
             application.close();
         } else {
-            quorate.admin().evict(lock.view().holder().orElseThrow()).join();
+            quorate.admin().evictAsync(lock.view().holder().orElseThrow()).join();
         }
 
         assertFails(call, OwnershipLostException.class);

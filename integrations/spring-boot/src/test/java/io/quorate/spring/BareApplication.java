@@ -3,13 +3,12 @@ package io.quorate.spring;
 import io.quorate.Quorate;
 import io.quorate.QuorateListener;
 import io.quorate.embedded.testing.VirtualClient;
+import io.quorate.job.JobControl;
 import io.quorate.job.JobSnapshot;
-import io.quorate.job.ScheduledJob;
 import io.quorate.spi.Backend;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
@@ -97,7 +96,7 @@ final class BareApplication extends GenericApplicationContext {
 
     /** Asks for a run of a job, and returns it once it has ended. */
     JobSnapshot.Run run(String name) throws InterruptedException {
-        ScheduledJob job = quorate().scheduledJob(name, after -> Optional.empty(), run -> {});
+        JobControl job = quorate().job(name);
         job.runNow();
         eventually(() -> job.view().runs().stream().anyMatch(run -> run.outcome() != JobSnapshot.Outcome.RUNNING));
         return job.view().runs().get(0);

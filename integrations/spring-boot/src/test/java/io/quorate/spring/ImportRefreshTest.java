@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.Key;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.job.JobControl;
 import io.quorate.job.ScheduledJob;
 import io.quorate.recipe.RecipeContext;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -294,7 +294,7 @@ final class ImportRefreshTest extends ImportFixture {
     void jobFollowsItsProperty() throws InterruptedException {
         Jobs jobs = start(Jobs.class, IMPORT, "--spring.cloud.refresh.enabled=false")
                 .getBean(Jobs.class);
-        ScheduledJob view = operator.scheduledJob("stock", after -> Optional.empty(), run -> {});
+        JobControl view = operator.job("stock");
 
         assertThat(apply(set("stock", "0 0 0 1 1 *")).runs(1)).isTrue();
         await().atMost(LIMIT).until(() -> view.view().toString().contains("0 0 0 1 1 *"));

@@ -125,7 +125,7 @@ final class LeaderOnlyTest {
         inBackground(() -> work.bill(slow));
         slow.begun.await();
 
-        other.admin().evict(leader()).join();
+        other.admin().evictAsync(leader()).join();
 
         eventually().until(() -> slow.interrupted && next.hasLeadership());
         assertThat(runsCalls()).isFalse();
@@ -150,7 +150,7 @@ final class LeaderOnlyTest {
         }));
         slow.begun.await();
 
-        other.admin().evict(leader()).join();
+        other.admin().evictAsync(leader()).join();
         eventually().until(() -> slow.interrupted);
         eventually().until(this::runsCalls);
 

@@ -385,7 +385,9 @@ final class RefusedAnnotationsTest {
     static class DeclaredJob {
         @Bean
         ScheduledJob job(Quorate quorate) {
-            return quorate.scheduledJob("a", after -> Optional.empty(), run -> {});
+            return ScheduledJob.builder("a", after -> Optional.empty())
+                    .task(run -> {})
+                    .build(quorate);
         }
     }
 

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.quorate.Quorate;
+import io.quorate.job.JobControl;
 import io.quorate.job.JobRun;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
@@ -129,8 +130,8 @@ final class ScheduledWorkTest {
     @Autowired
     private Application application;
 
-    private ScheduledJob job(String name) {
-        return context.getBean(Quorate.class).scheduledJob(name, after -> Optional.empty(), run -> {});
+    private JobControl job(String name) {
+        return context.getBean(Quorate.class).job(name);
     }
 
     private ScheduledTasksEndpoint.ScheduledTasksDescriptor actuator() {

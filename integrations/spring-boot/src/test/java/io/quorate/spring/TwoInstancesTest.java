@@ -7,10 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleOptions;
+import io.quorate.job.JobControl;
 import io.quorate.job.JobRun;
 import io.quorate.job.JobSnapshot;
-import io.quorate.job.Schedule;
-import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
@@ -198,7 +197,7 @@ final class TwoInstancesTest {
     void clusterScheduledMethodRunsOnceForEachDueTime() throws InterruptedException {
         first = open(() -> {});
         second = open(() -> {});
-        var job = first.getBean(Quorate.class).scheduledJob("report", Schedule.every(Duration.ofDays(1)), run -> {});
+        var job = first.getBean(Quorate.class).job("report");
 
         job.runNow();
 
@@ -217,7 +216,7 @@ final class TwoInstancesTest {
         reportOf(first).runNow();
         await().atMost(LIMIT).until(() -> work.reports.size() == 1);
         second = open(() -> {});
-        ScheduledJob report = reportOf(second);
+        JobControl report = reportOf(second);
 
         CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close);
         // The leadership of this method is handed over after the jobs are closed.
@@ -232,7 +231,7 @@ final class TwoInstancesTest {
     @Test
     void shutdownDoesNotWaitForALostQuorum() {
         first = open(() -> {});
-        ScheduledJob report = reportOf(first);
+        JobControl report = reportOf(first);
         // A job that is about to write its first due time would wait for the answer.
         await().atMost(LIMIT).until(() -> report.view().nextDueAt().isPresent());
         ensemble.kill(1);
@@ -241,8 +240,8 @@ final class TwoInstancesTest {
     }
 
     /** Returns the job of the annotated method, to look at it and to ask for a run. */
-    private static ScheduledJob reportOf(ConfigurableApplicationContext instance) {
-        return instance.getBean(Quorate.class).scheduledJob("report", Schedule.every(Duration.ofDays(1)), run -> {});
+    private static JobControl reportOf(ConfigurableApplicationContext instance) {
+        return instance.getBean(Quorate.class).job("report");
     }
 
     /** Returns the bean behind the proxy, whose fields the test reads. */

@@ -149,7 +149,7 @@ class SuspendingTest {
         val call = mono {
             orders.locked<Unit>("lost") {
                 try {
-                    quorate.admin().evict(quorate.lock("lost").view().holder().get())
+                    quorate.admin().evictAsync(quorate.lock("lost").view().holder().get())
                     awaitCancellation()
                 } finally {
                     ended.complete(Unit)

@@ -367,7 +367,7 @@ final class BackupContentTest extends TwoSites {
         assertThat(result.notes()).isEmpty();
         assertThat(progress).noneMatch(report -> report.step() == Progress.Step.WAITING_FOR_OLD_SESSIONS);
         assertThat(result.toString()).contains("entries=2");
-        assertThat(time.await(target.client("app", "/shop").admin().auditLog())
+        assertThat(time.await(target.client("app", "/shop").admin().auditLogAsync())
                         .get(0)
                         .replaced())
                 .startsWith("the entries saved in ");

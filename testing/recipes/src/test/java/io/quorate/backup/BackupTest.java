@@ -469,7 +469,7 @@ final class BackupTest extends RecipeContract {
         admin("first").move(shiftedTo("second"), "second", at(NOW).build());
         admin("second").move(shiftedTo("first"), "first", replacing().build());
 
-        assertThat(await(client("first").admin().auditLog()))
+        assertThat(await(client("first").admin().auditLogAsync()))
                 .extracting(AuditRecord::action)
                 .filteredOn(action -> !action.endsWith(" begin"))
                 .containsExactly("move", "move", "move", "restore", "restore cancel");

@@ -21,7 +21,7 @@ final class PlaceSurveyTest {
 
     private Place placeOf(String namespace, String keys) {
         Stream.of(keys.split(" ")).forEach(key -> site.put(key, ""));
-        return time.await(site.client("tool", namespace).admin().place());
+        return time.await(site.client("tool", namespace).admin().placeAsync());
     }
 
     @ParameterizedTest
@@ -60,20 +60,20 @@ final class PlaceSurveyTest {
     void nodeOfTheAdapterCountsOnlyWithAnotherSession() {
         site.put("/shop/quorate", "");
         Admin admin = site.client("tool", "/", site.withPath("/shop")).admin();
-        assertThat(time.await(admin.place()).isUsed()).isFalse();
+        assertThat(time.await(admin.placeAsync()).isUsed()).isFalse();
 
         site.client("idle", "/", site.withPath("/shop"));
-        assertThat(time.await(admin.place()).isUsed()).isTrue();
+        assertThat(time.await(admin.placeAsync()).isUsed()).isTrue();
     }
 
     @Test
     void abandonedSurveyClosesItsSecondSession() {
         Admin admin = site.client("tool", "/shop").admin();
 
-        admin.place().cancel(false);
+        admin.placeAsync().cancel(false);
         time.advance(Duration.ofSeconds(1));
 
-        assertThat(time.await(admin.place()).otherSessions()).isZero();
+        assertThat(time.await(admin.placeAsync()).otherSessions()).isZero();
     }
 
     @Test

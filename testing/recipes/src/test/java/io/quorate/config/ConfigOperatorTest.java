@@ -299,7 +299,7 @@ final class ConfigOperatorTest extends RecipeContract {
         assertThat(publisher.delete(true)).isTrue();
         assertThat(publisher.delete(true)).isFalse();
 
-        assertThat(await(client.admin().auditLog()))
+        assertThat(await(client.admin().auditLogAsync()))
                 .extracting(record -> record.action() + " " + record.target() + "; was " + record.replaced())
                 .containsExactlyInAnyOrder(
                         "config apply shop: revision 1, forced, history of 5; was revision 0",

@@ -126,7 +126,7 @@ final class LeaderDeploymentTest extends RecipeContract {
         Quorate other = open("b");
         LeaderLatch next = waiter(other);
 
-        await(other.admin().evict(await(next.viewAsync()).holders().get(0)));
+        await(other.admin().evictAsync(await(next.viewAsync()).holders().get(0)));
         pass(1);
 
         assertThat(next.hasLeadership()).isTrue();

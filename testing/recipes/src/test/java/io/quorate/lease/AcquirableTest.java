@@ -35,7 +35,7 @@ final class AcquirableTest extends ModelClients {
         List<LockLease> leases = new ArrayList<>();
 
         lock.run(MINUTE, leases::add);
-        assertThat(lock.<Boolean>call(MINUTE, lease -> leases.add(lease) && lease.isHeld()))
+        assertThat(lock.<Boolean, RuntimeException>call(MINUTE, lease -> leases.add(lease) && lease.isHeld()))
                 .isTrue();
 
         assertThat(leases).extracting(Lease::state).containsExactly(Lease.State.RELEASED, Lease.State.RELEASED);
@@ -99,7 +99,7 @@ final class AcquirableTest extends ModelClients {
                 .isOne();
         settle();
         assertThat(recipeWatches()).isEqualTo(watches - 2);
-        await(client.admin().evict(client.lock("y").view().holder().orElseThrow()));
+        await(client.admin().evictAsync(client.lock("y").view().holder().orElseThrow()));
         settle();
 
         assertThat(lease.state()).isEqualTo(Lease.State.LOST);
@@ -160,7 +160,7 @@ final class AcquirableTest extends ModelClients {
         CompletableFuture<LockLease> lease = client.multiLock(List.of("x", "y")).acquireAsync();
         settle();
 
-        await(operator.admin().evict(operator.lock("y").view().holder().orElseThrow()));
+        await(operator.admin().evictAsync(operator.lock("y").view().holder().orElseThrow()));
 
         assertThat(await(lease).isHeld()).isTrue();
     }

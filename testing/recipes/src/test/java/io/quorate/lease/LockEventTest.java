@@ -54,7 +54,7 @@ final class LockEventTest extends ModelClients {
                 List.of(lock.acquireAsync(), lock.acquireAsync(), lock.acquireAsync());
         settle();
 
-        await(client.admin().evict(lock.view().holder().orElseThrow()));
+        await(client.admin().evictAsync(lock.view().holder().orElseThrow()));
         LockLease second = await(waiters.get(0));
         settle();
 

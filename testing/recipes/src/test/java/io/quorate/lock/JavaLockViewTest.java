@@ -84,7 +84,7 @@ final class JavaLockViewTest extends ModelClients {
         Lock lock = shared.asJavaLock();
         lock.lock();
 
-        await(client.admin().evict(await(shared.viewAsync()).holder().orElseThrow()));
+        await(client.admin().evictAsync(await(shared.viewAsync()).holder().orElseThrow()));
         settle();
 
         assertThatThrownBy(lock::lock).isInstanceOf(OwnershipLostException.class);

@@ -127,7 +127,7 @@ final class WriteLeaseTest extends ModelClients {
 
         Quorate operator = open("b");
         await(operator.admin()
-                .evict(operator.readWriteLock(NAME).view().holder().orElseThrow()));
+                .evictAsync(operator.readWriteLock(NAME).view().holder().orElseThrow()));
         settle();
         assertThat(notified).containsExactly("writer: ENTRY_DELETED");
         assertThat(writer.state()).isEqualTo(Lease.State.LOST);
@@ -156,7 +156,7 @@ final class WriteLeaseTest extends ModelClients {
     private void revokeAndEvict(Quorate client, DistributedReadWriteLock lock) throws InterruptedException {
         assertThat(lock.requestRevocation("maintenance")).isOne();
         settle();
-        await(client.admin().evict(lock.view().holder().orElseThrow()));
+        await(client.admin().evictAsync(lock.view().holder().orElseThrow()));
         settle();
     }
 }

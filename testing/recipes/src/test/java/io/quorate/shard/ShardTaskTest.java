@@ -133,7 +133,7 @@ final class ShardTaskTest extends ShardsOnModel {
         try (var watcher = ShardOwner.watch(operator, NAME)) {
             ShardMap map = await(watcher.awaitAsync(each -> each.ownerOf("any").isPresent()));
             log.operatorDeletes();
-            assertThat(await(operator.admin().evict(map.ownerOf("any").orElseThrow())))
+            assertThat(await(operator.admin().evictAsync(map.ownerOf("any").orElseThrow())))
                     .isTrue();
         }
     }

@@ -2,10 +2,10 @@ package io.quorate.cli;
 
 import io.quorate.Admin.Kind;
 import io.quorate.Quorate;
+import io.quorate.job.JobControl;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.ScheduleText;
-import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
 import java.time.Duration;
@@ -92,7 +92,7 @@ final class JobCommand implements Runnable {
                     "Shows when a job runs next, or why it does not, the instances that take turns in running it, and its latest runs.")
     int show(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            JobSnapshot job = existing(quorate, handle(quorate, name));
+            JobSnapshot job = existing(quorate, quorate.job(name));
             QueueView turns = Queues.read(quorate.admin().watchQueues(Kind.JOB)).getOrDefault(name, NO_INSTANCE);
             Map<String, Object> item = new LinkedHashMap<>();
             item.put("state", state(job, turns));
@@ -135,7 +135,7 @@ final class JobCommand implements Runnable {
     @Command(name = "run", description = "Lets one instance run the job as soon as it can, also if the job is paused.")
     int runNow(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.openForChange()) {
-            ScheduledJob job = handle(quorate, name);
+            JobControl job = quorate.job(name);
             existing(quorate, job);
             parent.notices().changing("job", "show", name);
             job.runNow();
@@ -158,7 +158,7 @@ final class JobCommand implements Runnable {
     int pause(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         String reason = parent.operator().requiredReason();
         try (Quorate quorate = parent.openForChange()) {
-            ScheduledJob job = handle(quorate, name);
+            JobControl job = quorate.job(name);
             JobSnapshot before = existing(quorate, job);
             parent.notices().changing("job", "show", name);
             job.pause(reason);
@@ -173,7 +173,7 @@ final class JobCommand implements Runnable {
                     "Ends a pause. The job runs again at its next due time. The exit status is 1 if there is no pause.")
     int resume(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.openForChange()) {
-            ScheduledJob job = handle(quorate, name);
+            JobControl job = quorate.job(name);
             JobSnapshot before = existing(quorate, job);
             if (before.pause().isEmpty()) {
                 parent.output().line("the job is not paused", "unchanged");
@@ -201,12 +201,7 @@ final class JobCommand implements Runnable {
                         () -> notices.changed("until now, it ran on its schedule", "job", "resume", name));
     }
 
-    /** Returns the job as an operator uses it: it is not started, and so takes no part in the runs. */
-    private static ScheduledJob handle(Quorate quorate, String name) {
-        return quorate.scheduledJob(name, after -> Optional.empty(), run -> {});
-    }
-
-    private static JobSnapshot existing(Quorate quorate, ScheduledJob job) throws InterruptedException {
+    private static JobSnapshot existing(Quorate quorate, JobControl job) throws InterruptedException {
         JobSnapshot view = job.view();
         if (view.revision() == 0) {
             throw new IllegalArgumentException("no instance has ever started a job '" + job.name()

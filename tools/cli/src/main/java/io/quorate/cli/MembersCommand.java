@@ -47,7 +47,7 @@ final class MembersCommand implements Callable<Integer> {
             return config.connect(parent).describe();
         }
         try (Quorate quorate = parent.openLazily()) {
-            return quorate.admin().describe().join();
+            return quorate.admin().describeAsync().join();
         }
     }
 

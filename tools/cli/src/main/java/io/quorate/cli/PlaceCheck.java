@@ -30,7 +30,7 @@ final class PlaceCheck {
         if (held.isPresent() && held.get().isRemembered(quorate)) {
             return;
         }
-        Place place = quorate.context().awaitForever(quorate.admin()::place);
+        Place place = quorate.admin().place();
         Optional<String> doubt =
                 place.doubt().or(() -> doubtAboutNewName(place)).filter(text -> !allowsEmpty);
         if (doubt.isPresent()) {

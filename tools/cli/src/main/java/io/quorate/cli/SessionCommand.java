@@ -54,7 +54,7 @@ final class SessionCommand implements Runnable {
                     .orElseThrow(() -> new IllegalArgumentException(
                             "no session " + id + " owns an entry in this namespace; see quorate session list"));
             parent.notices().changing("session", "list");
-            quorate.admin().endSession(session.id()).join();
+            quorate.admin().endSessionAsync(session.id()).join();
             parent.output().line("ended the session of " + session.owner().orElse("an unknown client"), row(session));
             parent.notices()
                     .changed("it owned " + session.entries().size() + " entries, such as "
@@ -64,7 +64,7 @@ final class SessionCommand implements Runnable {
     }
 
     private static List<OpenSession> others(Quorate quorate) {
-        List<OpenSession> all = quorate.admin().sessions().join();
+        List<OpenSession> all = quorate.admin().sessionsAsync().join();
         SessionId own = quorate.context().session().join().id();
         return all.stream().filter(session -> !session.id().equals(own)).toList();
     }

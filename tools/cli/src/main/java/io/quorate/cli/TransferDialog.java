@@ -74,7 +74,7 @@ final class TransferDialog {
             return;
         }
         try (Quorate reader = parent.openWithoutSetup()) {
-            Place place = reader.context().awaitForever(reader.admin()::place);
+            Place place = reader.admin().place();
             if (place.namespacesBelow().isEmpty()) {
                 place.doubt().ifPresent(finding -> options.checkAllowed(Doubt.EMPTY_SOURCE, finding));
             }

@@ -30,7 +30,7 @@ final class AuditTransferTest {
 
     private static List<AuditRecord> records(String uri) throws InterruptedException {
         try (Quorate client = Quorate.open(uri)) {
-            return client.admin().auditLog().join();
+            return client.admin().auditLogAsync().join();
         }
     }
 

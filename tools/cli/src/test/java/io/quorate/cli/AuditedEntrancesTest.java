@@ -35,7 +35,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -85,7 +84,7 @@ final class AuditedEntrancesTest {
         open();
         shop.configPublisher("limits").publish(ConfigUpdate.create().set("cart", "1"));
         shop.watchConfig("limits", Limits.class).await(LIMIT);
-        shop.scheduledJob("report", after -> Optional.empty(), run -> {}).pause("not yet");
+        shop.job("report").pause("not yet");
     }
 
     private void open() throws Exception {
@@ -124,7 +123,7 @@ final class AuditedEntrancesTest {
         }
         command("member", "observe", 2, "127.0.0.1:1", "--config", settings);
         command("member", "remove", 2, "--config", settings);
-        assertThat(shop.admin().auditLog().join().get(0).statedClient()).contains("with the cluster key");
+        assertThat(shop.admin().auditLogAsync().join().get(0).statedClient()).contains("with the cluster key");
         stop();
         run("recover", directory.resolve("data"), "--clients-stopped", "--yes");
         open();
@@ -174,16 +173,16 @@ final class AuditedEntrancesTest {
     @Test
     void eachChangingMethodOfAdminLeavesOneRecord() throws Exception {
         shop.lock("orders").acquire();
-        ana().evict(shop.lock("orders").view().holder().orElseThrow()).join();
+        ana().evict(shop.lock("orders").view().holder().orElseThrow());
         assertOneRecord("evict", "ana");
         try (Quorate other = Quorate.open(member.backend())) {
             SessionId session = sessionOf(other);
-            ana().endSession(session).join();
-            ana().endSession(session).join();
+            ana().endSession(session);
+            ana().endSession(session);
             assertOneRecord("endSession", "ana");
         }
         shop.atomicLong("visits").addAndGet(1);
-        ana().delete(Admin.Kind.ATOMIC_LONG, "visits").join();
+        ana().delete(Admin.Kind.ATOMIC_LONG, "visits");
         assertOneRecord("delete", "ana");
 
         // AuditTransferTest and BackupTest check the records of these.
@@ -248,7 +247,7 @@ final class AuditedEntrancesTest {
     }
 
     private void assertOneRecord(String entrance, String operator) {
-        assertThat(shop.admin().auditLog().join())
+        assertThat(shop.admin().auditLogAsync().join())
                 .as(entrance)
                 .filteredOn(record -> record.reason().endsWith(reason()))
                 .extracting(AuditRecord::statedOperator)

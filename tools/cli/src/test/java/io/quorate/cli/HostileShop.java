@@ -83,11 +83,10 @@ final class HostileShop implements AutoCloseable {
 
     private void startWork() throws InterruptedException {
         CountDownLatch started = new CountDownLatch(2);
-        ScheduledJob job = client.scheduledJob(NAME, Schedule.every(Duration.ofDays(300)), run -> {
+        ScheduledJob job = client.startJob(NAME, Schedule.every(Duration.ofDays(300)), run -> {
             started.countDown();
             throw new IOException(TEXT);
         });
-        job.start();
         await(client.watchJob(NAME), snapshot -> snapshot.revision() > 0);
         job.pause("repair");
         job.runNow();

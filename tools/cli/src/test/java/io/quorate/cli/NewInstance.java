@@ -121,7 +121,7 @@ final class NewInstance {
         CircuitBreaker bank = client.circuitBreaker("bank");
         until(() -> bank.view().override().isPresent());
         assertThat(bank.view().override().orElseThrow().reason()).isEqualTo("maintenance");
-        assertThat(client.admin().auditLog().join())
+        assertThat(client.admin().auditLogAsync().join())
                 .anyMatch(record -> record.action().equals("breaker override")
                         && record.reason().equals("maintenance"));
         assertThat(bank.tryAcquirePermission()).isEmpty();

@@ -65,8 +65,7 @@ final class OperatedShop implements AutoCloseable {
     }
 
     private ScheduledJob startJob(String name) throws InterruptedException {
-        ScheduledJob job = client.scheduledJob(name, Schedule.every(Duration.ofDays(300)), run -> {});
-        job.start();
+        ScheduledJob job = client.startJob(name, Schedule.every(Duration.ofDays(300)), run -> {});
         await(client.watchJob(name), snapshot -> snapshot.revision() > 0);
         return job;
     }

@@ -25,7 +25,7 @@ final class PlaceTest {
 
     private static Place place(Backend backend, String namespace) throws InterruptedException {
         try (Quorate tool = open(backend, namespace)) {
-            return tool.admin().place().join();
+            return tool.admin().placeAsync().join();
         }
     }
 

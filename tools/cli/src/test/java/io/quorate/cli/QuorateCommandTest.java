@@ -163,7 +163,7 @@ final class QuorateCommandTest {
                 .until(() -> client.lock("backup").view().holder().isPresent());
 
         assertThat(client.admin()
-                        .evict(client.lock("backup").view().holder().orElseThrow())
+                        .evictAsync(client.lock("backup").view().holder().orElseThrow())
                         .join())
                 .isTrue();
 
@@ -269,12 +269,11 @@ final class QuorateCommandTest {
 
     @Test
     void skippedDueTimesDoNotHideAFailedRun() throws Exception {
-        client.scheduledJob("slow", Schedule.every(Duration.ofSeconds(1)), run -> {
-                    await().atMost(WAIT_LIMIT)
-                            .until(() -> Instant.now().isAfter(run.dueAt().plusSeconds(1)));
-                    throw new IllegalStateException("timeout");
-                })
-                .start();
+        client.startJob("slow", Schedule.every(Duration.ofSeconds(1)), run -> {
+            await().atMost(WAIT_LIMIT)
+                    .until(() -> Instant.now().isAfter(run.dueAt().plusSeconds(1)));
+            throw new IllegalStateException("timeout");
+        });
         try (Watcher<JobSnapshot> job = client.watchJob("slow")) {
             job.await(
                     state -> state.runs().stream()
@@ -292,9 +291,7 @@ final class QuorateCommandTest {
     @Test
     void jobIsShownPausedRunAndResumed() throws Exception {
         CountDownLatch ran = new CountDownLatch(1);
-        client.scheduledJob(
-                        "reports/daily", Schedule.cron("0 2 * * *", ZoneId.of("Asia/Tokyo")), run -> ran.countDown())
-                .start();
+        client.startJob("reports/daily", Schedule.cron("0 2 * * *", ZoneId.of("Asia/Tokyo")), run -> ran.countDown());
         try (Watcher<JobSnapshot> job = client.watchJob("reports/daily")) {
             job.await(state -> state.nextDueAt().isPresent(), WAIT_LIMIT);
 

@@ -301,8 +301,8 @@ final class QuorateProcessTest {
             servers.add(script(command.apply(i) + "serve --inspector-port 0 --port " + ports.get(i)));
         }
         try (Quorate client = Quorate.builder().openLazily("zookeeper://127.0.0.1:" + ports.get(0))) {
-            Callable<Integer> tolerated =
-                    () -> client.admin().describe().join().failuresTolerated().orElse(-1);
+            Callable<Integer> tolerated = () ->
+                    client.admin().describeAsync().join().failuresTolerated().orElse(-1);
             await().atMost(WAIT_LIMIT).until(tolerated, count -> count == 1);
 
             servers.get(2).destroy();

@@ -83,7 +83,7 @@ final class ReleaseDataTest {
 
     private static void replaceOldInstance(Quorate client) throws InterruptedException {
         NewInstance instance = new NewInstance(client);
-        client.admin().endSession(instance.runBesideOldInstance()).join();
+        client.admin().endSessionAsync(instance.runBesideOldInstance()).join();
         instance.takeOver();
     }
 

@@ -76,11 +76,10 @@ final class Shop {
             tokens.add(lease.token());
             highestToken.accumulateAndGet(lease.token(), Math::max);
         };
-        client.scheduledJob("report", Schedule.every(Duration.ofSeconds(1)), run -> {
-                    note.accept(run);
-                    dueTimes.add(run.dueAt());
-                })
-                .start();
+        client.startJob("report", Schedule.every(Duration.ofSeconds(1)), run -> {
+            note.accept(run);
+            dueTimes.add(run.dueAt());
+        });
         LeaderLatch latch = client.leaderLatch("boss");
         latch.start();
         note.accept(latch.await(LIMIT));

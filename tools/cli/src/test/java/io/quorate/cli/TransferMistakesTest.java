@@ -278,7 +278,7 @@ final class TransferMistakesTest {
                                 .printed())
                         .containsPattern("entries: +0")
                         .contains("may use other namespaces");
-                assertThat(idle.admin().place().join().otherNamespaces())
+                assertThat(idle.admin().placeAsync().join().otherNamespaces())
                         .doesNotContain(Key.of(scene.namespace + "-order"));
                 succeeds(right);
             }

@@ -135,7 +135,7 @@ final class Actions {
                 .flatMap(queue -> queue.all().stream())
                 .filter(each -> each.token() == token)
                 .findFirst();
-        if (found.isEmpty() || !quorate.context().awaitForever(() -> admin.evict(found.get()))) {
+        if (found.isEmpty() || !admin.evict(found.get())) {
             throw new IllegalArgumentException("this client has left in the meantime");
         }
         return "evicted " + found.get().owner() + " from " + name;
@@ -179,7 +179,7 @@ final class Actions {
 
     private String end(Admin admin, String session) throws InterruptedException {
         SessionId id = new SessionId(Long.parseUnsignedLong(session, 16));
-        quorate.context().awaitForever(() -> admin.endSession(id));
+        admin.endSession(id);
         stateCache.sessions.forget();
         return "ended session " + session;
     }

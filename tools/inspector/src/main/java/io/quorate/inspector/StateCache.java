@@ -78,11 +78,11 @@ final class StateCache implements AutoCloseable {
         shards = new OnDemandWatch<>(quorate.admin()::watchShards);
         configs = new OnDemandWatch<>(quorate.admin()::watchConfigs);
         configInstances = new OnDemandWatch<>(quorate.admin()::watchConfigInstances);
-        members = new CachedQuery<>(quorate.admin()::describe, Duration.ofSeconds(2));
-        place = new CachedQuery<>(quorate.admin()::place, Duration.ofSeconds(30));
+        members = new CachedQuery<>(quorate.admin()::describeAsync, Duration.ofSeconds(2));
+        place = new CachedQuery<>(quorate.admin()::placeAsync, Duration.ofSeconds(30));
         placeName = quorate.admin().placeName();
-        sessions = new CachedQuery<>(quorate.admin()::sessions, Duration.ofSeconds(10));
-        audit = new CachedQuery<>(quorate.admin()::auditLog, Duration.ofSeconds(5));
+        sessions = new CachedQuery<>(quorate.admin()::sessionsAsync, Duration.ofSeconds(10));
+        audit = new CachedQuery<>(quorate.admin()::auditLogAsync, Duration.ofSeconds(5));
         watchers = new ArrayList<>(
                 List.of(breakers, jobs, groups, services, taskQueues, shards, configs, configInstances));
         watchers.addAll(queues.values());

@@ -537,8 +537,7 @@ final class InspectorPageTest {
             var exports = pod.semaphore("exports/3f2b8c1e9a7d4e6fb5c0a1d2e3f4a5b6c7d8e9f0");
             exports.setPermits(2);
             exports.acquire();
-            pod.scheduledJob(exports.name(), after -> Optional.empty(), run -> {})
-                    .pause("the printer is empty");
+            pod.job(exports.name()).pause("the printer is empty");
             resize(1280, 720, "light");
             browser.get(inspector.operatorUri().toString());
             for (WebElement link : browser.findElements(By.cssSelector(".sections a"))) {

@@ -291,9 +291,7 @@ final class InspectorTest {
     @Test
     void reasonWhyAJobDoesNotRunIsShown() throws Exception {
         AtomicInteger runs = new AtomicInteger();
-        ScheduledJob job =
-                ana.scheduledJob("report", Schedule.every(Duration.ofDays(1)), run -> runs.incrementAndGet());
-        job.start();
+        ScheduledJob job = ana.startJob("report", Schedule.every(Duration.ofDays(1)), run -> runs.incrementAndGet());
         await().atMost(WAIT_LIMIT).until(() -> problemOf("JOB").equals("none"));
 
         assertThat(actOnJob("pause").statusCode()).isEqualTo(200);
@@ -489,7 +487,7 @@ final class InspectorTest {
 
     @Test
     void unconfirmedActionMayHaveHappened() throws Exception {
-        ana.scheduledJob("report", after -> Optional.empty(), run -> {}).pause("creates the job");
+        ana.job("report").pause("creates the job");
         // The reply to each change is lost.
         Backend backend = observed((call, result) -> call.startsWith("commit") ? new CompletableFuture<>() : result);
         Quorate.Builder impatient = Quorate.builder().operationTimeout(Duration.ofMillis(100));

@@ -60,7 +60,8 @@ public final class QuorateLeaderInitiator implements SmartLifecycle, Application
     /** Takes part in the election. Returns without waiting for the backend. */
     @Override
     public void start() {
-        LeaderElection next = quorate.leaderElection(candidate.getRole(), this::lead);
+        LeaderElection next =
+                LeaderElection.builder(candidate.getRole()).task(this::lead).build(quorate);
         if (election.compareAndSet(null, next)) {
             next.start();
         }

@@ -13,11 +13,10 @@ public final class ScheduledReport {
         String uri = args.length == 0 ? "embedded:" : args[0];
         CountDownLatch reports = new CountDownLatch(2);
         try (Quorate quorate = Quorate.open(uri)) {
-            ScheduledJob job = quorate.scheduledJob("report", Schedule.every(Duration.ofSeconds(1)), run -> {
+            ScheduledJob job = quorate.startJob("report", Schedule.every(Duration.ofSeconds(1)), run -> {
                 System.out.println("Writes the report of " + run.dueAt());
                 reports.countDown();
             });
-            job.start();
             reports.await();
         }
     }

@@ -24,14 +24,13 @@ public final class LeaderOnlyJob {
 
     private static CountDownLatch takePart(Quorate quorate, String name) {
         CountDownLatch hasWorked = new CountDownLatch(1);
-        LeaderElection election = quorate.leaderElection("reports", leadership -> {
+        LeaderElection election = quorate.startElection("reports", leadership -> {
             while (!leadership.shouldStop()) {
                 System.out.println(name + " writes the report in term " + leadership.term());
                 hasWorked.countDown();
                 Thread.sleep(1_000); // the signal to stop interrupts this
             }
         });
-        election.start();
         return hasWorked;
     }
 }

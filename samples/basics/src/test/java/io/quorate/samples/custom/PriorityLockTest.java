@@ -84,7 +84,7 @@ final class PriorityLockTest extends RecipeContract {
         CompletableFuture<LossCause> loss = new CompletableFuture<>();
         await(lock("ana").acquireAsync(5)).onLost(loss::complete);
 
-        await(client("operator").admin().evict(view().holder().orElseThrow()));
+        await(client("operator").admin().evictAsync(view().holder().orElseThrow()));
 
         assertThat(await(loss)).isEqualTo(LossCause.ENTRY_DELETED);
     }

@@ -35,7 +35,7 @@ final class OrdersApplicationTest {
             assertThat(billing.bill("ben")).isEqualTo("Another caller is billing ben");
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
                 assertThat(context.getBean(CurrentLease.class).leads("billing")).isTrue();
-                assertThat(quorate.admin().catalog().join().names(Admin.Kind.JOB))
+                assertThat(quorate.admin().catalogAsync().join().names(Admin.Kind.JOB))
                         .contains("closing");
             });
         }

@@ -37,7 +37,7 @@ public final class InvoiceJob implements AutoCloseable {
     public InvoiceJob(Quorate quorate, Duration period) {
         this.quorate = quorate;
         this.period = period;
-        this.election = quorate.leaderElection("invoices", this::lead);
+        this.election = LeaderElection.builder("invoices").task(this::lead).build(quorate);
     }
 
     /** Begins to compete for the job. */

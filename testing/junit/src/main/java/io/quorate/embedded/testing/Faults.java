@@ -516,7 +516,10 @@ public final class Faults {
      */
     public Fault skewClock(int member, Duration ahead) {
         checkMember(member);
-        return skew("skewClock(" + member + ", " + ahead + ")", environment().clocks(member), ahead);
+        return skew(
+                "skewClock(" + member + ", " + BackendText.format(ahead) + ")",
+                environment().clocks(member),
+                ahead);
     }
 
     /**
@@ -528,7 +531,8 @@ public final class Faults {
      * @return corrects the wall clock when it is healed; the elapsed time keeps the jump
      */
     public Fault skewClock(Duration ahead) {
-        return skew("skewClock(" + ahead + ")", environment().clientClocks(), ahead);
+        return skew(
+                "skewClock(" + BackendText.format(ahead) + ")", environment().clientClocks(), ahead);
     }
 
     private Fault skew(String description, Clocks clocks, Duration ahead) {

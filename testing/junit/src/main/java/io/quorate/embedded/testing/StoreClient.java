@@ -25,6 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The backend of one client of a {@link TestStore}. Each fault returns the action that heals it. Thread-safe. */
 final class StoreClient implements Backend {
@@ -47,6 +48,10 @@ final class StoreClient implements Backend {
 
     boolean isReachable() {
         return cuts.get() == 0 && pauses.get() == 0;
+    }
+
+    Stream<Session> openSessions() {
+        return sessions.stream().filter(session -> !session.state().isTerminal());
     }
 
     Runnable cut() {

@@ -15,7 +15,10 @@ import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.StoreConnection;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +45,7 @@ public final class TestStore implements AutoCloseable {
     private final BiFunction<SessionOptions, UnaryOperator<StoreConnection>, CompletableFuture<Session>> opener;
     private final Key namespace;
     private final Faults faults;
+    private final Set<StoreClient> clients = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a store, which then owns the backend. It contacts nothing yet.
@@ -61,7 +65,9 @@ public final class TestStore implements AutoCloseable {
 
     /** Returns a new backend for one client. The client's namespace lies below that of this store. */
     public Backend newClient() {
-        return new StoreClient(this, backend);
+        StoreClient client = new StoreClient(this, backend);
+        clients.add(client);
+        return client;
     }
 
     /** Returns the faults of the clients. */
@@ -90,14 +96,25 @@ public final class TestStore implements AutoCloseable {
                         "the client is not of this test: open it on the backend of the test"));
     }
 
-    /** Ends the session of a client. Waits until the client has noticed, unless a fault keeps it from noticing. */
+    /** Ends the session of a client. Waits until all clients have noticed, except those that a fault keeps from it. */
     void expire(Quorate client) {
         StoreClient owner = clientOf(client);
         Session session = TestEnsemble.sessionOf(client);
+        // A rival that has asked for the lock must be in the queue before the holder can join it again.
+        awaitCaughtUp(List.of());
         await("the session has ended", backend.endSession(session.id()));
         if (owner.isReachable()) {
             StoreClient.awaitState(session, SessionState::isTerminal);
         }
+        awaitCaughtUp(owner.isReachable() ? List.of(client) : List.of());
+    }
+
+    private void awaitCaughtUp(List<Quorate> withCallbacks) {
+        List<Session> sessions = clients.stream()
+                .filter(StoreClient::isReachable)
+                .flatMap(StoreClient::openSessions)
+                .toList();
+        new Consequences(Ticker.system(), sessions, withCallbacks).awaitCaughtUp(sessions);
     }
 
     static void await(String event, Future<?> future) {

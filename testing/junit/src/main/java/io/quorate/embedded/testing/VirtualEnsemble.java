@@ -1,5 +1,6 @@
 package io.quorate.embedded.testing;
 
+import io.quorate.Incubating;
 import io.quorate.embedded.member.Member;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
@@ -220,6 +221,7 @@ public final class VirtualEnsemble implements AutoCloseable {
     }
 
     /** Returns the states of the members, ordered by id. */
+    @Incubating
     public BackendView describe() {
         return new BackendView(
                 "virtual",

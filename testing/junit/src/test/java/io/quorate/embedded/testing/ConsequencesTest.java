@@ -56,8 +56,9 @@ class ConsequencesTest {
 
     @RepeatedTest(RUNS)
     void nextElectionLeadsAfterTheExpiry(Quorate ana, Quorate ben, Faults faults) {
-        try (LeaderElection first = ana.leaderElection("billing", term -> new CountDownLatch(1).await());
-                LeaderElection second = ben.leaderElection("billing", term -> new CountDownLatch(1).await())) {
+        LeaderElection.Builder billing = LeaderElection.builder("billing").task(term -> new CountDownLatch(1).await());
+        try (LeaderElection first = billing.build(ana);
+                LeaderElection second = billing.build(ben)) {
             assertHandOver(first, second, () -> faults.expire(ana));
         }
     }

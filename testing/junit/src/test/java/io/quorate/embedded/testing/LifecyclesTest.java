@@ -217,11 +217,10 @@ class LifecyclesTest {
             LockLease lease = client.lock(NAME).tryAcquire().orElseThrow();
 
             CountDownLatch leads = new CountDownLatch(1);
-            LeaderElection election = client.leaderElection(NAME, leadership -> {
+            LeaderElection election = client.startElection(NAME, leadership -> {
                 leads.countDown();
                 new CountDownLatch(1).await();
             });
-            election.start();
             assertThat(leads.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
             ConfigPublisher publisher = client.configPublisher(NAME);

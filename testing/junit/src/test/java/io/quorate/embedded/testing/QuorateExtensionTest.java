@@ -342,11 +342,10 @@ class QuorateExtensionTest {
         @ValueSource(booleans = {false, true})
         @Execution(ExecutionMode.CONCURRENT)
         void leads(boolean isLong, Quorate client) throws Exception {
-            try (LeaderElection election = client.leaderElection("orders", leadership -> {
+            try (LeaderElection election = client.startElection("orders", leadership -> {
                 BOTH_LEAD.countDown();
                 new CountDownLatch(1).await();
             })) {
-                election.start();
                 assertThat((isLong ? ONE_HAS_ENDED : BOTH_LEAD).await(60, TimeUnit.SECONDS))
                         .isTrue();
             }

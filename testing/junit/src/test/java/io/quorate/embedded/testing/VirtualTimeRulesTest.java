@@ -84,11 +84,10 @@ class VirtualTimeRulesTest {
     void blockingJobRunsByTheVirtualClock(long seed) throws InterruptedException {
         try (VirtualEnsemble ensemble = VirtualEnsemble.start(1, seed)) {
             Quorate ana = ensemble.client("ana").quorate();
-            ana.scheduledJob(
-                            "report",
-                            Schedule.every(Duration.ofMinutes(1)),
-                            run -> ana.atomicLong("runs").addAndGet(1))
-                    .start();
+            ana.startJob(
+                    "report",
+                    Schedule.every(Duration.ofMinutes(1)),
+                    run -> ana.atomicLong("runs").addAndGet(1));
 
             ensemble.clock().advance(Duration.ofSeconds(630));
 
@@ -102,17 +101,14 @@ class VirtualTimeRulesTest {
         List<String> events = new ArrayList<>();
         try (VirtualEnsemble ensemble = VirtualEnsemble.start(1, seed)) {
             for (String name : List.of("ana", "ben")) {
-                ensemble.client(name)
-                        .quorate()
-                        .leaderElection("billing", leadership -> {
-                            events.add(name + " leads");
-                            try {
-                                ensemble.clock().sleep(Duration.ofSeconds(name.equals("ana") ? 10 : 1000));
-                            } finally {
-                                events.add(name + " ends");
-                            }
-                        })
-                        .start();
+                ensemble.client(name).quorate().startElection("billing", leadership -> {
+                    events.add(name + " leads");
+                    try {
+                        ensemble.clock().sleep(Duration.ofSeconds(name.equals("ana") ? 10 : 1000));
+                    } finally {
+                        events.add(name + " ends");
+                    }
+                });
                 ensemble.clock().advance(Duration.ofSeconds(1));
             }
             ensemble.client("ana").pause();

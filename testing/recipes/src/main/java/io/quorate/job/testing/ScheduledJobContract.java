@@ -647,7 +647,7 @@ public abstract class ScheduledJobContract extends JobContract {
                 .clock(clock)
                 .build(client);
 
-        assertThatThrownBy(() -> client.scheduledJob("a//b", EACH_MINUTE, run -> {}))
+        assertThatThrownBy(() -> client.startJob("a//b", EACH_MINUTE, run -> {}))
                 .isInstanceOf(InvalidKeyException.class);
         assertThatThrownBy(() -> job.pauseAsync(" ")).hasMessageContaining("must not be blank");
         assertThatThrownBy(() -> job.pauseAsync("a\nb")).hasMessageContaining("control characters");

@@ -451,7 +451,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     void blockingTaskIsInterruptedByCloseWhichWaitsForIt() throws InterruptedException {
         assumeRealTime();
         CountDownLatch begun = new CountDownLatch(1);
-        LeaderElection election = open("a").leaderElection(NAME, leadership -> {
+        LeaderElection election = open("a").startElection(NAME, leadership -> {
             begun.countDown();
             try {
                 new CountDownLatch(1).await();
@@ -459,7 +459,6 @@ public abstract class LeaderElectionContract extends LeadershipContract {
                 log.add("held in the end: " + leadership.isHeld());
             }
         });
-        election.start();
         eventually(() -> begun.getCount() == 0, "the task runs");
         assertThat(election.view().holder()).get().extracting(Contender::owner).isEqualTo("a");
 
@@ -476,7 +475,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         fixture().require(FaultKind.EXPIRE);
         Quorate client = open("a");
         CountDownLatch never = new CountDownLatch(1);
-        LeaderElection election = client.leaderElection(NAME, leadership -> {
+        LeaderElection election = client.startElection(NAME, leadership -> {
             log.add("begins interrupted: " + Thread.currentThread().isInterrupted());
             while (!leadership.shouldStop()) {
                 try {
@@ -487,7 +486,6 @@ public abstract class LeaderElectionContract extends LeadershipContract {
             }
             Thread.currentThread().interrupt();
         });
-        election.start();
         eventually(() -> log.size() == 1, "the task runs");
 
         fixture().expire(session(client));
@@ -502,7 +500,11 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     void taskMayCloseItsOwnElection() {
         assumeRealTime();
         List<LeaderElection> own = new CopyOnWriteArrayList<>();
-        startAndAwaitEnd(open("a").leaderElection(NAME, leadership -> own.get(0).close()), own);
+        startAndAwaitEnd(
+                LeaderElection.builder(NAME)
+                        .task(leadership -> own.get(0).close())
+                        .build(open("a")),
+                own);
     }
 
     @Tag("real-time")
@@ -551,9 +553,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     void taskMayCloseItsClient() {
         assumeRealTime();
         Quorate client = open("a");
-        LeaderElection election = client.leaderElection(NAME, leadership -> client.close());
-
-        election.start();
+        LeaderElection election = client.startElection(NAME, leadership -> client.close());
 
         eventually(() -> Closings.isClosedCleanly(election), "it has closed itself");
     }

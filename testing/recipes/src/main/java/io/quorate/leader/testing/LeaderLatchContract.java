@@ -12,6 +12,7 @@ import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
+import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.Contender;
@@ -600,7 +601,9 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
         assertThat(callbacks.call(latch::view).holders()).hasSize(1);
         assertThat(callbacks
-                        .call(client.leaderElection(NAME, leadership -> {})::view)
+                        .call(LeaderElection.builder(NAME)
+                                .task(leadership -> {})
+                                .build(client)::view)
                         .holders())
                 .hasSize(1);
     }

@@ -2,6 +2,7 @@ package io.quorate.lock.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
@@ -11,6 +12,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.OneThread;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -65,16 +67,22 @@ abstract class BlockingLockContract extends JavaLockContract {
 
     @Tag("real-time")
     @Test
-    void lockIsFreeAfterRunAlsoWhenTheTaskThrows() throws Exception {
+    void lockIsFreeAfterRunAlsoWhenTheTaskThrows() throws InterruptedException {
         assumeRealTime();
         Quorate a = open("a");
-        IllegalStateException thrown = new IllegalStateException("the task fails");
+        IOException thrown = new IOException("the task fails");
 
-        assertThat(a.lock(NAME).<Boolean>call(LIMIT, LockLease::isHeld)).isTrue();
-        assertThatThrownBy(() -> a.lock(NAME).run(LIMIT, lease -> {
-                    throw thrown;
-                }))
-                .isSameAs(thrown);
+        boolean wasHeld = a.lock(NAME).call(LockLease::isHeld);
+        assertThat(wasHeld).isTrue();
+        // This compiles only if run declares the task's own exception, and not Exception.
+        try {
+            a.lock(NAME).run(LIMIT, lease -> {
+                throw thrown;
+            });
+            fail("run has swallowed the exception");
+        } catch (IOException e) {
+            assertThat(e).isSameAs(thrown);
+        }
 
         eventually(() -> contenders(a).isEmpty(), "the lock is free");
     }

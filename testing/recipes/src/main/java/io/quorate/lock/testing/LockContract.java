@@ -90,7 +90,7 @@ public abstract class LockContract extends LockFaultContract {
             assertThat(await(b.lock(name).tryAcquireAsync())).as(name).isEmpty();
         }
 
-        Set<String> shown = await(b.admin().catalog()).names(Admin.Kind.LOCK);
+        Set<String> shown = await(b.admin().catalogAsync()).names(Admin.Kind.LOCK);
         assertThat(shown).hasSameSizeAs(names).contains("a//b", "😀");
         shown.forEach(name ->
                 assertThat(await(b.lock(name).tryAcquireAsync())).as(name).isEmpty());

@@ -66,12 +66,12 @@ public abstract class RevocationContract extends RecipeContract {
         eventually(() -> await(operator.lock(NAME).viewAsync()).all().size() == 2, "b waits");
         Contender holder = await(operator.lock(NAME).viewAsync()).holder().orElseThrow();
 
-        assertThat(await(operator.admin().evict(holder))).isTrue();
+        assertThat(await(operator.admin().evictAsync(holder))).isTrue();
 
         assertThat(await(next).token()).isGreaterThan(lease.token());
         eventually(() -> lost.equals(List.of(LossCause.ENTRY_DELETED)), "the holder learns why");
         assertThat(lease.isHeld()).isFalse();
-        assertThat(await(operator.admin().evict(holder))).as("it has left").isFalse();
+        assertThat(await(operator.admin().evictAsync(holder))).as("it has left").isFalse();
     }
 
     @Test
@@ -85,7 +85,7 @@ public abstract class RevocationContract extends RecipeContract {
 
         assertThat(await(open("operator")
                         .admin()
-                        .evict(await(second.viewAsync()).holder().orElseThrow())))
+                        .evictAsync(await(second.viewAsync()).holder().orElseThrow())))
                 .isTrue();
 
         assertThat(await(second.awaitAsync()).term()).isGreaterThan(term.term());

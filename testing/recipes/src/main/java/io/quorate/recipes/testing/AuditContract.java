@@ -15,7 +15,7 @@ import io.quorate.Quorate;
 import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
-import io.quorate.job.ScheduledJob;
+import io.quorate.job.JobControl;
 import io.quorate.lease.Contender;
 import io.quorate.queue.TaskQueue;
 import io.quorate.recipe.AuditLog;
@@ -26,7 +26,6 @@ import io.quorate.testing.AlteredBackend;
 import io.quorate.testing.RecipeContract;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -43,7 +42,7 @@ public abstract class AuditContract extends RecipeContract {
 
     private List<AuditRecord> records(Quorate client) {
         catchUp(client);
-        return await(client.admin().auditLog());
+        return await(client.admin().auditLogAsync());
     }
 
     private List<Entry> stored(Quorate client) {
@@ -70,8 +69,8 @@ public abstract class AuditContract extends RecipeContract {
         Quorate tool = open("tool");
         Contender holder = holder(open("shop"), "orders");
 
-        assertThat(await(ana(tool).evict(holder))).isTrue();
-        assertThat(await(ana(tool).evict(holder))).isFalse();
+        assertThat(await(ana(tool).evictAsync(holder))).isTrue();
+        assertThat(await(ana(tool).evictAsync(holder))).isFalse();
 
         assertThat(records(tool))
                 .containsExactly(new AuditRecord(
@@ -110,7 +109,7 @@ public abstract class AuditContract extends RecipeContract {
         });
         Quorate shop = open("shop");
 
-        assertThat(await(ana(open(losing, options("tool"))).evict(holder(shop, "orders"))))
+        assertThat(await(ana(open(losing, options("tool"))).evictAsync(holder(shop, "orders"))))
                 .isTrue();
         assertThat(records(shop)).hasSize(1);
     }
@@ -124,11 +123,11 @@ public abstract class AuditContract extends RecipeContract {
                 IntStream.range(0, 7).mapToObj(i -> holder(shop, "lock-" + i)).toList();
 
         List<CompletableFuture<Boolean>> evictions = IntStream.range(0, 6)
-                .mapToObj(i -> ana(tools.get(i % 2)).evict(holders.get(i)))
+                .mapToObj(i -> ana(tools.get(i % 2)).evictAsync(holders.get(i)))
                 .toList();
         evictions.forEach(eviction -> assertThat(await(eviction)).isTrue());
         catchUp(shop);
-        await(ana(shop).evict(holders.get(6)));
+        await(ana(shop).evictAsync(holders.get(6)));
 
         assertThat(records(shop))
                 .hasSize(AuditLog.MAX_RECORDS)
@@ -139,10 +138,10 @@ public abstract class AuditContract extends RecipeContract {
     @Test
     void restoredOldRecordsAreDeletedBeforeNewerOnes() {
         Quorate shop = open("shop");
-        await(ana(shop).evict(holder(shop, "first")));
+        await(ana(shop).evictAsync(holder(shop, "first")));
         fill(shop, OPERATORS);
 
-        await(ana(shop).evict(holder(shop, "second")));
+        await(ana(shop).evictAsync(holder(shop, "second")));
 
         assertThat(records(shop)).extracting(AuditRecord::target).contains("/locks/first", "/locks/second");
     }
@@ -150,10 +149,10 @@ public abstract class AuditContract extends RecipeContract {
     @Test
     void applicationDisplacesNoRecordOfAnOperator() {
         Quorate shop = open("shop");
-        await(ana(shop).evict(holder(shop, "first")));
+        await(ana(shop).evictAsync(holder(shop, "first")));
         fill(shop, AuditLog.ROOT.child("applications"));
 
-        await(shop.admin().evict(holder(shop, "second")));
+        await(shop.admin().evictAsync(holder(shop, "second")));
 
         assertThat(records(shop))
                 .hasSize(AuditLog.MAX_RECORDS + 1)
@@ -193,7 +192,7 @@ public abstract class AuditContract extends RecipeContract {
 
     private void doRoutineWork(Quorate client) {
         await(client.configPublisher("shop").publishAsync(ConfigUpdate.create().set("limit", "1")));
-        ScheduledJob job = client.scheduledJob("report", after -> Optional.empty(), run -> {});
+        JobControl job = client.job("report");
         await(job.runNowAsync());
         await(client.semaphore("pool").setPermitsAsync(3));
         holder(client, "orders");
@@ -221,7 +220,8 @@ public abstract class AuditContract extends RecipeContract {
                             ? CompletableFuture.failedFuture(refusal)
                             : call.get());
 
-            assertThat(await(ana(open(refusing, options("tool"))).evict(holder(shop, "lock-" + refusal.getMessage()))))
+            assertThat(await(ana(open(refusing, options("tool")))
+                            .evictAsync(holder(shop, "lock-" + refusal.getMessage()))))
                     .isTrue();
         }
     }
@@ -231,7 +231,7 @@ public abstract class AuditContract extends RecipeContract {
         Quorate shop = open("shop");
         await(shop.commitAsync(Commit.builder().createOwned(OPERATORS, null).build()));
 
-        assertThat(await(ana(shop).evict(holder(shop, "orders")))).isTrue();
+        assertThat(await(ana(shop).evictAsync(holder(shop, "orders")))).isTrue();
     }
 
     @Test
@@ -242,7 +242,7 @@ public abstract class AuditContract extends RecipeContract {
                 .create(OPERATORS.child("b"), Bytes.utf8("quorate audit record 1\naction=\u001b[2J\ntime=x\n"))
                 .build()));
 
-        await(shop.admin().asOperator("a\naction=none", "€".repeat(100_000)).evict(holder(shop, "orders")));
+        await(shop.admin().asOperator("a\naction=none", "€".repeat(100_000)).evictAsync(holder(shop, "orders")));
 
         assertThat(records(shop))
                 .extracting(AuditRecord::action)

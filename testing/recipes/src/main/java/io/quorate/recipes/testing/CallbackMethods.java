@@ -18,8 +18,8 @@ public final class CallbackMethods {
 
     private static final List<String> WITHOUT_ROW = List.of(
             // These only pass the callback to a method that has a row.
-            "Quorate.leaderElection",
-            "Quorate.scheduledJob",
+            "Quorate.startElection",
+            "Quorate.startJob",
             "AtomicValue.of",
             "Watcher.await",
             "CircuitBreaker.decorateAsync",

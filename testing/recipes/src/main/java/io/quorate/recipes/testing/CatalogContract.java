@@ -94,8 +94,8 @@ public abstract class CatalogContract extends RecipeContract {
                 .collect(Collectors.toMap(
                         Function.identity(),
                         kind -> new TreeSet<>(List.of("shop/" + kind.name().toLowerCase(Locale.ROOT)))));
-        eventually(() -> await(client.admin().catalog()).names().equals(expected), "the catalog has every name");
-        assertThat(await(client.admin().catalog()).isComplete()).isTrue();
+        eventually(() -> await(client.admin().catalogAsync()).names().equals(expected), "the catalog has every name");
+        assertThat(await(client.admin().catalogAsync()).isComplete()).isTrue();
         arrival.cancel(false);
     }
 
@@ -201,7 +201,7 @@ public abstract class CatalogContract extends RecipeContract {
         LockLease lease = await(ana.lock("shop/1").acquireAsync());
         Quorate operator = openLazily("operator");
 
-        OpenSession found = await(operator.admin().sessions()).stream()
+        OpenSession found = await(operator.admin().sessionsAsync()).stream()
                 .filter(session -> session.id().equals(session(ana).id()))
                 .findFirst()
                 .orElseThrow();
@@ -220,7 +220,8 @@ public abstract class CatalogContract extends RecipeContract {
         LockLease lease = await(ana.lock("shop/1").acquireAsync());
         Quorate operator = openLazily("operator");
 
-        CompletableFuture<Void> end = operator.admin().endSession(session(ana).id());
+        CompletableFuture<Void> end =
+                operator.admin().endSessionAsync(session(ana).id());
         try {
             await(end);
         } catch (UnsupportedOperationException e) {
@@ -232,7 +233,7 @@ public abstract class CatalogContract extends RecipeContract {
         await(operator.lock("shop/1").acquireAsync()).close();
         eventually(() -> !lease.isHeld(), "ana knows that she has lost the lock");
         await(ana.lock("shop/2").acquireAsync()).close();
-        await(operator.admin().endSession(new SessionId(Long.MAX_VALUE)));
+        await(operator.admin().endSessionAsync(new SessionId(Long.MAX_VALUE)));
     }
 
     @Test
@@ -242,7 +243,7 @@ public abstract class CatalogContract extends RecipeContract {
         List<String> names = List.of("a", "a/b", "a/b/c", "a~", "~0", "a~1/~", "Größe 7", ticket, "a/" + ticket + "/c");
         names.forEach(name -> await(client.atomicLong(name).addAndGetAsync(1)));
 
-        Catalog catalog = await(client.admin().catalog());
+        Catalog catalog = await(client.admin().catalogAsync());
 
         assertThat(catalog.names(Kind.ATOMIC_LONG)).containsExactlyInAnyOrderElementsOf(names);
         assertThat(catalog.names(Kind.LOCK)).isEmpty();

@@ -21,6 +21,7 @@ import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.Membership;
+import io.quorate.job.JobControl;
 import io.quorate.job.JobRun;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
@@ -145,6 +146,7 @@ final class HandleTable {
                 row(ScheduledJob.class, setup -> job().build(setup.client()))
                         .reads("leadership", "isWaiting", "setEligible")
                         .queries("view", "viewAsync"),
+                row(JobControl.class, setup -> setup.client().job(NAME)).queries("view", "viewAsync"),
                 leadership(JobRun.class, HandleTable::run).reads("dueAt", "isRepeated"),
                 watcher(
                         "job",

@@ -242,7 +242,7 @@ public abstract class ShardFailureContract extends ShardScenario {
                                 .filter(owner -> owner.token() == victim.shard().token())
                                 .isPresent()));
         log.operatorDeletes();
-        assertThat(await(operator.admin().evict(map.owners().get(shard).orElseThrow())))
+        assertThat(await(operator.admin().evictAsync(map.owners().get(shard).orElseThrow())))
                 .isTrue();
         return victim;
     }

@@ -160,7 +160,7 @@ final class ManyNamesTest extends ModelClients {
         Quorate rival = open("rival");
         Set<Admin.Kind> unused = EnumSet.allOf(Admin.Kind.class);
         Runnable noteKinds = () -> {
-            Admin.Catalog catalog = await(client.admin().catalog());
+            Admin.Catalog catalog = await(client.admin().catalogAsync());
             unused.removeIf(kind -> !catalog.names(kind).isEmpty());
         };
 
@@ -214,7 +214,7 @@ final class ManyNamesTest extends ModelClients {
 
         assertNoObjectsRemain(round -> {
             await(client.lock("orders").acquireAsync());
-            await(client.admin().describe());
+            await(client.admin().describeAsync());
             Session session = session(client);
             fixture().expire(session);
             eventually(() -> session.state().isTerminal(), "the session has expired");
@@ -294,13 +294,13 @@ final class ManyNamesTest extends ModelClients {
     private static CompletableFuture<?> delete(RecipeUse use, Quorate client, String name) {
         Admin admin = client.admin();
         return switch (use.label()) {
-            case "semaphore", "new-semaphore", "crowd" -> admin.delete(Admin.Kind.SEMAPHORE, name);
-            case "job" -> admin.delete(Admin.Kind.JOB, name);
-            case "shards" -> admin.delete(Admin.Kind.SHARDS, name);
-            case "service" -> admin.delete(Admin.Kind.SERVICE, name);
-            case "counter" -> admin.delete(Admin.Kind.ATOMIC_LONG, name);
-            case "value" -> admin.delete(Admin.Kind.ATOMIC_VALUE, name);
-            case "ids" -> admin.delete(Admin.Kind.ID_GENERATOR, name);
+            case "semaphore", "new-semaphore", "crowd" -> admin.deleteAsync(Admin.Kind.SEMAPHORE, name);
+            case "job" -> admin.deleteAsync(Admin.Kind.JOB, name);
+            case "shards" -> admin.deleteAsync(Admin.Kind.SHARDS, name);
+            case "service" -> admin.deleteAsync(Admin.Kind.SERVICE, name);
+            case "counter" -> admin.deleteAsync(Admin.Kind.ATOMIC_LONG, name);
+            case "value" -> admin.deleteAsync(Admin.Kind.ATOMIC_VALUE, name);
+            case "ids" -> admin.deleteAsync(Admin.Kind.ID_GENERATOR, name);
             case "config", "publish", "rollout" -> client.configPublisher(name).deleteAsync(false);
             case "countdown" -> latch(client, name).resetAsync();
             case "put" -> TaskQueue.builder(name).build(client).takeAsync().thenCompose(task -> task.doneAsync());

@@ -44,7 +44,9 @@ final class ResetBetweenTestsTest {
 
         @Bean
         ScheduledJob report(Quorate quorate) {
-            return quorate.scheduledJob("report", Schedule.every(Duration.ofDays(10_000)), run -> {});
+            return ScheduledJob.builder("report", Schedule.every(Duration.ofDays(10_000)))
+                    .task(run -> {})
+                    .build(quorate);
         }
 
         @Bean

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +64,27 @@ public abstract class ApiContract {
 
         assertThat(leaks)
                 .as("stable signatures with other types: hide them, or mark them @Incubating or @ForAuthors")
+                .isEmpty();
+    }
+
+    @Test
+    void futuresComeFromAsyncMethodsWithBlockingTwins() throws IOException, ClassNotFoundException {
+        PublicApi api = api();
+        List<Method> misnamed = new ArrayList<>();
+        for (Class<?> type : api.types()) {
+            for (Signature member : PublicApi.members(type)) {
+                if (member.element() instanceof Method method
+                        && method.getReturnType() == CompletableFuture.class
+                        && api.levelOf(type, member).compareTo(Level.INCUBATING) <= 0
+                        && Stream.of(type.getMethods())
+                                .noneMatch(twin -> method.getName().equals(twin.getName() + "Async"))) {
+                    misnamed.add(method);
+                }
+            }
+        }
+
+        assertThat(misnamed)
+                .as("methods that return a future: end the name with Async, and add a blocking method without it")
                 .isEmpty();
     }
 
