@@ -2,6 +2,7 @@ package io.quorate.embedded.sim.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.support.Full;
 import io.quorate.support.Seeds;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -12,8 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Each tier replays the seeds that once failed. The gate searches with new seeds in its stage {@code schedules}. */
 class RecipeSimulationTest {
 
+    @Full
     @Test
     void contractsOfRecipesHoldInRandomSchedules() {
         Seeds.stream(40)
@@ -24,6 +27,7 @@ class RecipeSimulationTest {
     }
 
     /** Only one of eleven schedules has a configuration, so the test above runs too few of them. */
+    @Full
     @Test
     void publishersOfAConfigurationLoseNoChange() {
         runUntilSighted(
@@ -41,6 +45,7 @@ class RecipeSimulationTest {
     }
 
     /** The check of progress needs a schedule whose faults end while the breaker is open. */
+    @Full
     @Test
     void breakerClosesAfterTheFaults() {
         runUntilSighted("Breaker", "OPEN after the faults", "HALF_OPEN after the faults");
@@ -96,6 +101,7 @@ class RecipeSimulationTest {
         assertThat(new RecipeRun(seed).run(RecipeRun.EVENTS).failure()).isNull();
     }
 
+    @Full
     @Test
     void schedulesInjectEachApplicationFault() {
         Set<ApplicationFault> missing = EnumSet.allOf(ApplicationFault.class);
@@ -107,6 +113,7 @@ class RecipeSimulationTest {
         assertThat(missing).isEmpty();
     }
 
+    @Full
     @Test
     void sameSeedGivesSameTrace() {
         for (long seed = 1; seed <= 4; seed++) {
