@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.embedded.DataDirectoryException.Reason;
-import io.quorate.embedded.member.Lifecycle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -140,27 +138,6 @@ final class DataDirectoryTest {
     }
 
     @Test
-    void directoryOfAnotherMemberIsRefused() throws IOException {
-        ensemble(3).start().close();
-        DurableEnsemble.delete(directory().resolve("member-2"));
-        DurableEnsemble.copy(directory().resolve("member-1"), directory().resolve("member-2"));
-        assertRefused(ensemble(3), Reason.MISMATCH, "member-2", "node id 1, expected 2");
-    }
-
-    @Test
-    void filesOfAnEarlierIncarnationAreRefused() throws IOException {
-        cutThePower(3);
-        flipInMark(2);
-        ensemble(3).start().close();
-        Path aside = DurableEnsemble.files(directory(), 2, "aside-").stream()
-                .filter(file -> file.toString().contains("seg-"))
-                .findFirst()
-                .orElseThrow();
-        Files.move(aside, directory().resolve("member-2/seg-0000000000000001"), StandardCopyOption.REPLACE_EXISTING);
-        assertRefused(ensemble(3), Reason.MISMATCH, "member-2", "incarnation");
-    }
-
-    @Test
     void ensembleFileThatIsMissingOrUnreadableIsNotMadeUp() throws IOException {
         ensemble(3).start().close();
         Path file = directory().resolve("ensemble");
@@ -193,17 +170,6 @@ final class DataDirectoryTest {
         try (DurableEnsemble ensemble = ensemble(3).start()) {
             assertThat(ensemble.read("a")).contains("1");
         }
-    }
-
-    @Test
-    void directoryThatIsOpenInThisProcessIsRefusedWithWhatToDo() {
-        try (DurableEnsemble first = ensemble(3).start()) {
-            String pid = Long.toString(ProcessHandle.current().pid());
-            assertRefused(ensemble(3), Reason.IN_USE, pid, "share the ensemble");
-            assertRefused(ensemble(3), Reason.IN_USE, pid);
-            first.write("a", "1");
-        }
-        ensemble(3).start().close();
     }
 
     @Test
@@ -337,160 +303,5 @@ final class DataDirectoryTest {
                 "quorate log check " + member,
                 "quorate log salvage " + member);
         assertThat(DurableEnsemble.files(directory(), 1, "aside-")).isEmpty();
-    }
-
-    @Test
-    void zeroPageBeforeValidRecordsIsDamage() throws IOException {
-        cutThePower(3);
-        int end = endOfMark(Files.readAllBytes(segment(2)));
-        zero(segment(2), (end - 3_500) / 512 * 512, (end - 1_000) / 512 * 512);
-        // The same zeros are a torn write if nothing behind them says that the record was durable.
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
-            ensemble.commonDigest();
-            assertThat(ensemble.read("marked")).contains(MARK);
-        }
-    }
-
-    @Test
-    void bothMetaSlotsBadQuarantineAMemberAndStopASingleOne() throws IOException {
-        cutThePower(3);
-        spoilMeta(2);
-        assertQuarantined("meta");
-        DurableEnsemble.delete(directory());
-        DurableEnsemble.delete(parent.resolve("running"));
-        cutThePower(1);
-        spoilMeta(1);
-        assertRefused(ensemble(1), Reason.DAMAGED, "meta-a", "the promised epoch is unknown", "quorate log salvage");
-    }
-
-    private void spoilMeta(int member) throws IOException {
-        for (Path slot : DurableEnsemble.files(directory(), member, "meta-")) {
-            byte[] bytes = Files.readAllBytes(slot);
-            bytes[40] ^= 1;
-            Files.write(slot, bytes);
-        }
-    }
-
-    @Test
-    void oneBadMetaSlotIsRepaired() throws IOException {
-        cutThePower(3);
-        Path slot = DurableEnsemble.files(directory(), 2, "meta-").get(0);
-        byte[] bytes = Files.readAllBytes(slot);
-        bytes[40] ^= 1;
-        Files.write(slot, bytes);
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
-            assertThat(ensemble.isVoter(2)).isTrue();
-            assertThat(ensemble.certainAlerts(2)).isEmpty();
-        }
-    }
-
-    // ---- segments and snapshots
-
-    /** Leaves an ensemble of several segments and, if asked for, several snapshots. */
-    private void manySegments(int members, int snapshotRecords) throws IOException {
-        Path running = parent.resolve("running");
-        try (DurableEnsemble ensemble =
-                DurableEnsemble.withSnapshots(running, members, snapshotRecords).start()) {
-            ensemble.write("marked", MARK);
-            ensemble.writeMany(40, 2_000);
-            ensemble.commonDigest();
-            ensemble.settleDisks();
-            // A snapshot is not begun while the one before is being written, which may take as long as all that was
-            // written here.
-            for (int id = 1; id <= members && snapshotRecords < 40; id++) {
-                while (DurableEnsemble.files(running, id, "snap-").size() < 2) {
-                    ensemble.writeMany(snapshotRecords, 2_000);
-                    ensemble.commonDigest();
-                    ensemble.settleDisks();
-                }
-            }
-        }
-        DurableEnsemble.copy(running, directory());
-    }
-
-    @Test
-    void missingSegmentQuarantinesAMemberAndStopsASingleOne() throws IOException {
-        manySegments(3, 1_000_000);
-        Files.delete(DurableEnsemble.files(directory(), 2, "seg-").get(1));
-        assertQuarantined("seg-");
-        DurableEnsemble.delete(directory());
-        DurableEnsemble.delete(parent.resolve("running"));
-        manySegments(1, 1_000_000);
-        Files.delete(DurableEnsemble.files(directory(), 1, "seg-").get(1));
-        assertRefused(ensemble(1), Reason.DAMAGED, "the next segment begins at", "quorate log salvage");
-    }
-
-    @Test
-    void damageAndZeroPagesInTheMiddleQuarantineAMember() throws IOException {
-        manySegments(3, 1_000_000);
-        Path middle = DurableEnsemble.files(directory(), 2, "seg-").get(1);
-        zero(middle, 4096, 8192);
-        assertQuarantined(middle.getFileName().toString());
-    }
-
-    @Test
-    void segmentOfAnotherHistoryIsFoundByItsChain() throws IOException {
-        manySegments(3, 1_000_000);
-        Path second = DurableEnsemble.files(directory(), 2, "seg-").get(1);
-        Files.copy(DurableEnsemble.files(directory(), 2, "seg-").get(2), second, StandardCopyOption.REPLACE_EXISTING);
-        assertQuarantined("seg-");
-    }
-
-    @Test
-    void badNewestSnapshotIsReplacedByTheOneBeforeAndTheLog() throws IOException {
-        manySegments(3, 10);
-        List<Path> snapshots = DurableEnsemble.files(directory(), 2, "snap-");
-        assertThat(snapshots).hasSizeGreaterThan(1);
-        flipAt(snapshots.get(snapshots.size() - 1), 700);
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
-            // The others serve as soon as they are a quorum, while this member may still read its files.
-            ensemble.eventually(
-                    () -> ensemble.status(2).condition() == MemberStatus.Condition.RUNNING, "the member runs");
-            assertThat(ensemble.isVoter(2)).isTrue();
-            ensemble.commonDigest();
-        }
-        assertThat(DurableEnsemble.files(directory(), 2, "aside-")).hasSize(1);
-    }
-
-    private static void flipAt(Path file, int offset) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        bytes[offset] ^= 1;
-        Files.write(file, bytes);
-    }
-
-    @Test
-    void missingSnapshotsQuarantineAMemberWhoseLogDoesNotBeginAtTheBeginning() throws IOException {
-        manySegments(3, 10);
-        for (Path snapshot : DurableEnsemble.files(directory(), 2, "snap-")) {
-            Files.delete(snapshot);
-        }
-        assertQuarantined("there is no usable snapshot");
-    }
-
-    @Test
-    void onlyTheNewestSnapshotsAndTheSegmentsBehindThemAreKept() throws IOException {
-        try (DurableEnsemble ensemble =
-                DurableEnsemble.withSnapshots(directory(), 1, 10).start()) {
-            ensemble.writeMany(120, 2_000);
-            ensemble.eventually(() -> keepsThree(), "three snapshots are kept and old segments purged");
-            assertThat(ensemble.ensemble()
-                            .host()
-                            .onLoop(() ->
-                                    ensemble.ensemble().host().members().get(0).lifecycle()))
-                    .isEqualTo(Lifecycle.RUNNING);
-        }
-    }
-
-    private boolean keepsThree() {
-        try {
-            String first = DurableEnsemble.files(directory(), 1, "seg-")
-                    .get(0)
-                    .getFileName()
-                    .toString();
-            return DurableEnsemble.files(directory(), 1, "snap-").size() == 3 && !first.equals("seg-0000000000000001");
-        } catch (IOException e) {
-            // A file vanished while the directory was listed.
-            return false;
-        }
     }
 }

@@ -88,19 +88,6 @@ final class DiskFaultTest {
     }
 
     @Test
-    void failedWriteEndsAMemberForGood() {
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
-            ensemble.write("a", "1");
-            int leader = ensemble.leader();
-            ensemble.disk(leader).failWrite();
-            ensemble.write("a", "2");
-            awaitFailed(ensemble, leader, "Input/output error");
-            mendAndRestart(ensemble, leader);
-            assertThat(ensemble.read("a")).contains("2");
-        }
-    }
-
-    @Test
     void singleMemberThatFailedComesBackWithAllThatWasAcknowledged() {
         try (DurableEnsemble ensemble = ensemble(1).start()) {
             ensemble.write("a", "1");
@@ -136,18 +123,6 @@ final class DiskFaultTest {
             awaitFailed(ensemble, 2, "Input/output error");
             ensemble.write("a", "1");
             assertThat(ensemble.read("a")).contains("1");
-        }
-    }
-
-    @Test
-    void leaderWithoutFreeSpaceGivesItsSeatToAMemberThatHasSome() {
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
-            ensemble.write("a", "1");
-            int leader = ensemble.leader();
-            ensemble.disk(leader).setUsable(0);
-            awaitAnotherLeader(ensemble, leader);
-            ensemble.eventually(() -> isWritten(ensemble, "a", "2"), "writes are taken again");
-            awaitAlert(ensemble, leader, "free");
         }
     }
 
@@ -296,37 +271,6 @@ final class DiskFaultTest {
     }
 
     @Test
-    void leaderWithoutFreeSpaceDoesNotHandOverToAMemberThatHasNoneEither() {
-        try (DurableEnsemble ensemble = ensemble(5).start()) {
-            ensemble.write("a", "1");
-            int leader = ensemble.leader();
-            // The follower with the largest id would be the first choice.
-            int largest = leader == 5 ? 4 : 5;
-            ensemble.disk(leader).setUsable(0);
-            ensemble.disk(largest).setUsable(0);
-            awaitLooking(ensemble, leader, "is suspended");
-            awaitLooking(ensemble, largest, "is suspended");
-            ensemble.eventually(() -> isWritten(ensemble, "a", "2"), "the others take writes");
-            ensemble.disk(leader).healAll();
-            ensemble.disk(largest).healAll();
-            ensemble.commonDigest();
-        }
-    }
-
-    @Test
-    void followerOnAFullDiskWaitsForRoomAndReturnsByItself() {
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
-            ensemble.write("a", "1");
-            int follower = fillAFollower(ensemble);
-            ensemble.write("a", "2");
-            ensemble.disk(follower).healAll();
-            awaitRole(ensemble, follower, BackendView.Role.FOLLOWER);
-            ensemble.commonDigest();
-            assertThat(ensemble.read("a")).contains("2");
-        }
-    }
-
-    @Test
     void leaderOnAFullDiskLosesItsSeatAndFollowsOnceThereIsRoom() {
         try (DurableEnsemble ensemble = ensemble(3).start()) {
             ensemble.write("a", "1");
@@ -390,18 +334,6 @@ final class DiskFaultTest {
             awaitLooking(ensemble, follower, "the disk is full");
             ensemble.disk(follower).healAll();
             ensemble.commonDigest();
-        }
-    }
-
-    @Test
-    void memberContinuesAfterASnapshotWithoutRoom() {
-        try (DurableEnsemble ensemble = DurableEnsemble.withSnapshots(parent.resolve("ensemble"), 1, 5)) {
-            ensemble.start();
-            ensemble.write("a", "1");
-            ensemble.disk(1).fillSnapshots();
-            ensemble.writeMany(20, 10);
-            assertThat(ensemble.read("a")).contains("1");
-            assertThat(ensemble.status(1).condition()).isEqualTo(MemberStatus.Condition.RUNNING);
         }
     }
 

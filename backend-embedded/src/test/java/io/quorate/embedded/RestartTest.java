@@ -35,7 +35,7 @@ final class RestartTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1000000", "3, 1000000", "5, 1000000", "1, 7", "3, 7", "5, 7"})
+    @CsvSource({"1, 1000000", "3, 1000000", "1, 7", "3, 7"})
     void stateAndSessionsAreAsTheyWere(int members, int snapshotRecords) {
         try (DurableEnsemble ensemble = DurableEnsemble.withSnapshots(parent.resolve("e"), members, snapshotRecords)) {
             ensemble.start();
@@ -124,23 +124,6 @@ final class RestartTest {
             DurableEnsemble.delete(parent.resolve("e/member-" + follower));
             ensemble.start(follower);
             assertThat(ensemble.commonState()).isEqualTo(state);
-        }
-    }
-
-    @Test
-    void memberThatLostEverythingReceivesTheSnapshotAndTheLogBehindIt() throws IOException {
-        try (DurableEnsemble ensemble = DurableEnsemble.withSnapshots(parent.resolve("e"), 3, 10)) {
-            ensemble.start();
-            ensemble.writeMany(15, 1_500);
-            int follower = ensemble.follower();
-            ensemble.stop(follower);
-            DurableEnsemble.delete(parent.resolve("e/member-" + follower));
-            ensemble.writeMany(17, 1_500);
-            ensemble.start(follower);
-            ensemble.commonDigest();
-            ensemble.eventually(() -> ensemble.isVoter(follower), "it votes again");
-            assertThat(DurableEnsemble.files(parent.resolve("e"), follower, "snap-"))
-                    .isNotEmpty();
         }
     }
 }

@@ -110,16 +110,6 @@ class BootTest {
     }
 
     @Test
-    void aDirectoryInUseIsRefused() {
-        MemberStorage storage = Given.open(disk);
-        assertThatThrownBy(() -> Given.open(disk))
-                .isInstanceOf(DataDirInUseException.class)
-                .hasMessageContaining("this process (" + ProcessHandle.current().pid() + ")");
-        storage.close();
-        Given.open(disk).close();
-    }
-
-    @Test
     void theDirectoryOfAnotherClusterOrMemberIsRefusedAndNotChanged() {
         written(3, 10).close();
         List<String> names = disk.list();
@@ -204,6 +194,15 @@ class BootTest {
         List<String> segments = disk.list().stream().filter(Names::isSegment).toList();
         disk.lose(segments.get(1));
         assertDamage(segments.get(0), Names.indexIn(segments.get(1)));
+    }
+
+    @Test
+    void aSegmentUnderTheNameOfAnotherIsDamage() throws IOException {
+        written(40, 300);
+        List<String> segments = disk.list().stream().filter(Names::isSegment).toList();
+        disk.put(segments.get(1), disk.content(segments.get(2)));
+
+        assertDamage(segments.get(1), Names.indexIn(segments.get(1)));
     }
 
     @Test

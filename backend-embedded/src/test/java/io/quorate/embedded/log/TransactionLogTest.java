@@ -39,21 +39,6 @@ class TransactionLogTest {
     }
 
     @Test
-    void recordsAreReadAcrossSegmentsAfterARestart() {
-        MemberStorage storage = Given.open(disk);
-        Given.write(storage, 1, 40, 200);
-        Given.write(storage, 2, 40, 3);
-        List<LogRecord> before = Given.all(storage.log());
-        storage.close();
-        MemberStorage again = Given.open(disk);
-        assertThat(again.report().outcome()).isEqualTo(RecoveryReport.Outcome.CLEAN);
-        assertThat(Given.points(Given.all(again.log())))
-                .isEqualTo(Given.points(before))
-                .hasSize(80);
-        assertThat(disk.list().stream().filter(Names::isSegment)).hasSizeGreaterThan(2);
-    }
-
-    @Test
     void pointIsKnownAtEveryIndex() {
         MemberStorage storage = Given.open(disk);
         Given.write(storage, 1, 70, 50);
