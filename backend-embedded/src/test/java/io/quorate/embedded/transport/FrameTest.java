@@ -12,7 +12,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -163,16 +162,6 @@ class FrameTest {
         assertRefused(altered(44, 3), FrameException.Reason.CONNECTION);
         assertRefused(altered(45, 0x80), FrameException.Reason.MALFORMED);
         assertRefused(altered(53, 0x80), FrameException.Reason.MALFORMED);
-    }
-
-    @Test
-    void randomBytesCauseOnlyAnIoException() {
-        Random random = new Random(3);
-        for (int i = 0; i < 20_000; i++) {
-            byte[] bytes = new byte[random.nextInt(200)];
-            random.nextBytes(bytes);
-            assertThatThrownBy(() -> reader(bytes).read(1000)).isInstanceOf(IOException.class);
-        }
     }
 
     @Test

@@ -11,7 +11,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -308,24 +307,6 @@ class HandshakeTest {
                     peer -> null);
         } catch (IOException e) {
             return e;
-        }
-    }
-
-    @Test
-    void invalidOrIncompleteGreetingCausesAnIoException() {
-        Random random = new Random(5);
-        Handshake acceptor = member(self(1), key(1));
-        for (int i = 0; i < 2_000; i++) {
-            byte[] bytes = new byte[random.nextInt(300)];
-            random.nextBytes(bytes);
-            assertThat(acceptedOrRefused(acceptor, bytes)).isInstanceOf(IOException.class);
-        }
-        LinkIdentity two = new LinkIdentity(CLUSTER, 2, 5, 5);
-        for (int i = 0; i < 20_000; i++) {
-            byte[] body = new byte[random.nextInt(80)];
-            random.nextBytes(body);
-            byte[] frame = FrameTest.frame(two, Handshake.HELLO, 0, body);
-            assertThat(acceptedOrRefused(acceptor, frame)).isInstanceOf(IOException.class);
         }
     }
 

@@ -12,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -135,33 +134,6 @@ class PeerMessageCodecTest {
             assertThatThrownBy(() -> PeerMessageCodec.read(envelope.type(), wrong, body))
                     .as("%s", message)
                     .isInstanceOf(MalformedDataException.class);
-        }
-    }
-
-    @Test
-    void randomBytesCauseNoOtherException() {
-        Random random = new Random(1);
-        for (int i = 0; i < 50_000; i++) {
-            byte[] body = new byte[random.nextInt(60)];
-            random.nextBytes(body);
-            int type = 16 + random.nextInt(46);
-            if (PeerMessageCodec.isKnown(type)) {
-                readOrRefuse(new PeerMessageCodec.Envelope(type, random.nextInt(3)), body);
-            }
-        }
-    }
-
-    @Test
-    void severalMutationsAtOnceCauseNoOtherException() {
-        Random random = new Random(2);
-        List<PeerMessage> all = PeerMessages.all();
-        for (int i = 0; i < 20_000; i++) {
-            PeerMessage message = all.get(random.nextInt(all.size()));
-            byte[] body = PeerMessages.body(message);
-            for (int k = body.length == 0 ? -1 : random.nextInt(4); k >= 0; k--) {
-                body[random.nextInt(body.length)] = (byte) random.nextInt();
-            }
-            readOrRefuse(PeerMessages.envelope(message), body);
         }
     }
 

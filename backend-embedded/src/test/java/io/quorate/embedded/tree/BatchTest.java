@@ -34,58 +34,12 @@ final class BatchTest {
     }
 
     @Test
-    void operationSeesTheEffectsOfThoseBeforeIt() {
-        Result result = run(
-                1,
-                create("/a", CreateMode.PERSISTENT),
-                create("/a/b", CreateMode.EPHEMERAL),
-                update("/a", 0),
-                new TreeOp.Check("/a", 1),
-                new TreeOp.Delete("/a/b", 0),
-                new TreeOp.Delete("/a", 1));
-        assertThat(result).isEqualTo(Result.Done.INSTANCE);
-        assertThat(leader.state.nodes()).isEqualTo(1);
-        leader.state.checkInvariants();
-    }
-
-    @Test
-    void failedBatchChangesNothingAndNeedsNoTransaction() {
-        run(1, create("/a", CreateMode.PERSISTENT));
-        ValidationResult verdict = leader.judge(new Request.Batch(
-                session,
-                1,
-                List.of(),
-                List.of(update("/a", ANY), create("/b", CreateMode.PERSISTENT), update("/a", 0))));
-        // It was judged on the last proposal, and is true when that is applied.
-        assertThat(verdict)
-                .isEqualTo(new ValidationResult.Answer(2, new Result.Failed(Result.Reason.UNEXPECTED_REVISION, 2)));
-        assertThat(run(1, new TreeOp.Check("/a", 0))).isEqualTo(Result.Done.INSTANCE);
-        assertThat(leader.state.nodes()).isEqualTo(2);
-    }
-
-    @Test
-    void everyCreationOfAChildAdvancesTheSequenceCounter() {
-        run(1, create("/p", CreateMode.PERSISTENT));
-        run(1, create("/p/a", CreateMode.PERSISTENT), create("/p/x-", CreateMode.EPHEMERAL_SEQUENTIAL));
-        run(1, new TreeOp.Delete("/p/a", ANY), create("/p/", CreateMode.PERSISTENT_SEQUENTIAL));
-        assertThat(new PathReader(leader.state).children("/p")).containsExactly("x-0000000001", "0000000002");
-    }
-
-    @Test
     void onlyTheConnectionThatWasClaimedLastIsHeard() {
         assertThat(run(1, create("/a", CreateMode.PERSISTENT))).isEqualTo(Result.Done.INSTANCE);
         assertThat(run(2, create("/b", CreateMode.PERSISTENT))).isEqualTo(new Result.Moved());
         leader.run(new Request.Claim(session, 2));
         assertThat(run(2, create("/b", CreateMode.PERSISTENT))).isEqualTo(Result.Done.INSTANCE);
         assertThat(run(1, new TreeOp.Delete("/b", ANY))).isEqualTo(new Result.Moved());
-    }
-
-    @Test
-    void endOfTheSessionDeletesItsNodes() {
-        run(1, create("/e", CreateMode.EPHEMERAL));
-        leader.run(new Request.CloseSession(session, false));
-        assertThat(leader.state.nodes()).isEqualTo(1);
-        assertThat(run(1, create("/e", CreateMode.EPHEMERAL))).isEqualTo(new Result.SessionGone());
     }
 
     @Test

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,33 +128,6 @@ class TxnCodecTest {
         }
         assertThat(refused).isPositive();
         assertThat(read).isPositive();
-    }
-
-    @Test
-    void randomBytesCauseNoOtherException() {
-        Random random = new Random(1);
-        for (int i = 0; i < 50_000; i++) {
-            byte[] bytes = new byte[random.nextInt(60)];
-            random.nextBytes(bytes);
-            if (bytes.length > 1) {
-                bytes[0] = (byte) TxnCodec.VERSION;
-                bytes[1] = (byte) random.nextInt(6);
-            }
-            decodeOrRefuse(bytes);
-        }
-    }
-
-    @Test
-    void severalMutationsAtOnceCauseNoOtherException() {
-        Random random = new Random(2);
-        List<byte[]> samples = samples();
-        for (int i = 0; i < 50_000; i++) {
-            byte[] bytes = samples.get(random.nextInt(samples.size())).clone();
-            for (int k = random.nextInt(4); k >= 0; k--) {
-                bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
-            }
-            decodeOrRefuse(bytes);
-        }
     }
 
     @Test

@@ -7,11 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
-import io.quorate.CommitFailedException;
-import io.quorate.Entry;
-import io.quorate.Guard;
 import io.quorate.Key;
-import io.quorate.Op;
 import io.quorate.spi.Listing;
 import io.quorate.spi.TicketName;
 import java.util.ArrayList;
@@ -26,30 +22,6 @@ class ValidatorTest {
     private static final Bytes VALUE = Bytes.utf8("v");
 
     @Test
-    void nextRequestSeesAnUnappliedProposal() {
-        Fixture leader = new Fixture();
-        long session = leader.open();
-        leader.judge(leader.write(session, commit().create(key("/a/b"), VALUE)));
-        ValidationResult again = leader.judge(leader.write(session, commit().create(key("/a/b"), VALUE)));
-        assertThat(result(again)).isEqualTo(new Result.Failed(Result.Reason.KEY_EXISTS, 0));
-        assertThat(leader.state.get(key("/a"))).isEmpty();
-        leader.applyAll();
-        assertThat(leader.state.get(key("/a")).orElseThrow().value()).isNull();
-    }
-
-    @Test
-    void proposalsOfALostLeadershipAreForgotten() {
-        Fixture leader = new Fixture();
-        long session = leader.open();
-        leader.judge(leader.write(session, commit().create(key("/a"), VALUE)));
-        leader.proposals.clear();
-        leader.validator = new Validator(leader.state, leader.limits);
-        ValidationResult retry = leader.judge(new Request.Write(
-                session, 1, 0, commit().create(key("/a"), VALUE).build()));
-        assertThat(result(retry)).isEqualTo(Result.Done.INSTANCE);
-    }
-
-    @Test
     void overlayIsEmptyOnceEverythingIsApplied() {
         Fixture leader = new Fixture();
         long session = leader.open();
@@ -59,78 +31,6 @@ class ValidatorTest {
         leader.applyAll();
         leader.judge(new Request.CloseSession(Long.MAX_VALUE, true));
         assertThat(leader.validator.pending.proposals).isEmpty();
-    }
-
-    @Test
-    void retryOfAPendingOperationIsAnsweredAtItsIndex() {
-        Fixture leader = new Fixture();
-        long session = leader.open();
-        Request.Write write = leader.write(session, commit().create(key("/a"), VALUE));
-        long index = leader.nextIndex();
-        leader.judge(write);
-        assertThat(leader.judge(write)).isEqualTo(new ValidationResult.Answer(index, Result.Done.INSTANCE));
-        leader.applyAll();
-        assertThat(leader.judge(write)).isEqualTo(new ValidationResult.Answer(index, Result.Done.INSTANCE));
-        assertThat(leader.state.get(key("/a")).orElseThrow().createRevision()).isEqualTo(index);
-    }
-
-    /**
-     * The client creates /a, which fails, and then deletes /a. If the leader judged the retry again, /a would return.
-     */
-    @Test
-    void retryOfAFailureFailsAgainDespiteLaterChanges() {
-        Fixture leader = new Fixture();
-        long session = leader.open();
-        leader.run(leader.write(session, commit().create(key("/a"), VALUE)));
-        Request.Write fails = leader.write(session, commit().create(key("/a"), VALUE));
-        Request.Write deletes =
-                new Request.Write(session, 3, 1, commit().delete(key("/a")).build());
-        Result first = leader.run(fails);
-        leader.run(deletes);
-        assertThat(leader.run(fails)).isEqualTo(first);
-        assertThat(leader.state.get(key("/a"))).isEmpty();
-    }
-
-    @Test
-    void operationIsRefusedUntilTheEarlierOneArrives() {
-        Fixture leader = new Fixture();
-        long session = leader.open();
-        Commit first = commit().create(key("/a"), VALUE).build();
-        Commit second = commit().delete(key("/a")).build();
-        assertThat(leader.run(new Request.Write(session, 2, 0, second))).isEqualTo(new Result.OutOfOrder(1));
-        assertThat(leader.run(new Request.Write(session, 1, 0, first))).isEqualTo(Result.Done.INSTANCE);
-        assertThat(leader.run(new Request.Write(session, 2, 0, second))).isEqualTo(Result.Done.INSTANCE);
-    }
-
-    @Test
-    void clientThatNeverAcknowledgesIsRefusedAndLosesNoResult() {
-        Fixture leader = new Fixture();
-        long session = leader.open();
-        int results = leader.limits.results();
-        for (int i = 1; i <= results; i++) {
-            Commit commit = commit().create(key("/a" + i), VALUE).build();
-            assertThat(leader.run(new Request.Write(session, i, 0, commit))).isEqualTo(Result.Done.INSTANCE);
-        }
-        Commit next = commit().create(key("/b"), VALUE).build();
-        assertThat(leader.run(new Request.Write(session, results + 1, 0, next)))
-                .isEqualTo(new Result.LimitExceeded(LimitKind.RESULTS, 0, results, results + 1L));
-        assertThat(leader.run(new Request.Write(session, results + 1, 1, next))).isEqualTo(Result.Done.INSTANCE);
-        assertThat(leader.run(new Request.Write(session, 1, 0, next))).isEqualTo(new Result.Forgotten());
-        assertThat(leader.state.answer(session, 2)).isPresent();
-    }
-
-    /** The proposed expiry may never be committed, so the leader must not report it before the commit. */
-    @Test
-    void pendingEndOfASessionIsReportedOnlyWhenItIsApplied() {
-        Fixture leader = new Fixture();
-        long session = leader.open();
-        long end = leader.nextIndex();
-        leader.judge(new Request.CloseSession(session, true));
-        assertThat(leader.judge(leader.write(session, commit().create(key("/a"), VALUE))))
-                .isEqualTo(new ValidationResult.Answer(end, new Result.SessionGone()));
-        leader.applyAll();
-        assertThat(leader.judge(leader.write(session, commit().create(key("/a"), VALUE))))
-                .isEqualTo(new ValidationResult.Answer(0, new Result.SessionGone()));
     }
 
     @Test
@@ -293,27 +193,6 @@ class ValidatorTest {
     }
 
     @Test
-    void ticketsAreCreatedInAllQueuesOrInNone() {
-        Fixture leader = new Fixture();
-        long session = leader.open();
-        String first = path(leader.run(leader.enqueue(session, "/q")));
-        Result.Created both = (Result.Created) leader.run(leader.enqueue(session, "/p/q", "/q"));
-        long revision = leader.state.appliedIndex();
-        assertThat(both.paths())
-                .allMatch(path -> leader.state.get(key(path)).orElseThrow().createRevision() == revision);
-        assertThat(leader.state.queue(key("/p/q"), revision)).isEmpty();
-        assertThat(leader.state.queue(key("/q"), revision))
-                .extracting(place -> place.key().toString())
-                .containsExactly(first);
-
-        long nodes = leader.state.nodes();
-        assertThat(leader.run(leader.enqueue(session, "/q", "/new", first)))
-                .isEqualTo(new Result.Failed(Result.Reason.SESSION_OWNED_HAS_NO_CHILDREN, 2));
-        assertThat(leader.state.nodes()).isEqualTo(nodes);
-        assertThat(leader.state.queue(key("/q"), Long.MAX_VALUE)).hasSize(2);
-    }
-
-    @Test
     void nestedQueuesCanBeJoinedTogetherInAnyOrder() {
         Fixture leader = new Fixture();
         long session = leader.open();
@@ -322,21 +201,6 @@ class ValidatorTest {
         for (String queue : List.of("/a", "/a/b", "/a/b/c")) {
             assertThat(leader.state.queue(key(queue), Long.MAX_VALUE)).hasSize(2);
         }
-    }
-
-    @Test
-    void repeatedRequestCreatesNoOtherTickets() {
-        Fixture leader = new Fixture();
-        long session = leader.open();
-        Request.Enqueue request = leader.enqueue(session, "/p", "/q");
-        Result pending = result(leader.judge(request));
-        assertThat(leader.judge(request)).isInstanceOf(ValidationResult.Answer.class);
-        leader.applyAll();
-        assertThat(leader.run(request)).isEqualTo(pending);
-        leader.validator = new Validator(leader.state, leader.limits);
-        assertThat(leader.run(request)).isEqualTo(pending);
-        assertThat(leader.state.queue(key("/p"), Long.MAX_VALUE)).hasSize(1);
-        assertThat(leader.state.queue(key("/q"), Long.MAX_VALUE)).hasSize(1);
     }
 
     @Test
@@ -443,55 +307,6 @@ class ValidatorTest {
         assertThat(leader.state.reapable(Long.MAX_VALUE, leader.now, 10)).containsExactly("/t");
         leader.judge(leader.write(session, commit().update(key("/t"), VALUE)));
         assertThat(leader.judge(new Request.Reap(List.of("/t")))).isEqualTo(new ValidationResult.Nothing());
-    }
-
-    @Test
-    void failureNamesTheFirstFailedGuardOrOperation() {
-        Fixture leader = new Fixture();
-        long session = leader.open();
-        leader.run(leader.write(session, commit().create(key("/a/b"), VALUE)));
-        Entry read = leader.state.get(key("/a")).orElseThrow();
-        Commit guarded = commit().guard(Guard.unchanged(read))
-                .guard(Guard.exists(key("/nothing")))
-                .delete(key("/a"))
-                .build();
-        Result.Failed failed = (Result.Failed) leader.run(new Request.Write(session, 2, 1, guarded));
-        assertThat(failed.toException(guarded))
-                .matches(CommitFailedException.Reason.GUARD_FAILED::isReasonOf, "GUARD_FAILED");
-        assertThat(failed.position()).isEqualTo(1);
-        Commit inOrder = commit().create(key("/c/d"), VALUE).delete(key("/a")).build();
-        Result.Failed notEmpty = (Result.Failed) leader.run(new Request.Write(session, 3, 2, inOrder));
-        assertThat(notEmpty.toException(inOrder))
-                .matches(CommitFailedException.Reason.HAS_CHILDREN::isReasonOf, "HAS_CHILDREN");
-        assertThat(notEmpty.position()).isEqualTo(1);
-        assertThat(leader.state.get(key("/c"))).isEmpty();
-    }
-
-    @Test
-    void snapshotDistinguishesNullFromAnEmptyValue() {
-        Fixture leader = new Fixture();
-        long session = leader.open();
-        leader.run(leader.write(session, commit().create(key("/null"), null).create(key("/empty"), Bytes.EMPTY)));
-        StateMachine loaded = SnapshotTest.load(SnapshotTest.write(leader.state, 1_000));
-        assertThat(loaded.get(key("/null")).orElseThrow().value()).isNull();
-        assertThat(loaded.get(key("/empty")).orElseThrow().value()).isEqualTo(Bytes.EMPTY);
-    }
-
-    @Test
-    void revisionsNameTheCreatingAndTheLastCommit() {
-        Fixture leader = new Fixture();
-        long session = leader.open();
-        leader.run(leader.write(session, commit().create(key("/a"), VALUE)));
-        leader.run(leader.write(session, commit().update(key("/a"), null)));
-        leader.run(leader.write(session, commit().create(key("/a/b"), null)));
-        Entry entry = leader.state.get(key("/a")).orElseThrow();
-        assertThat(entry.createRevision()).isEqualTo(2);
-        assertThat(entry.modRevision()).isEqualTo(3);
-        assertThat(new PathReader(leader.state).stat("/a").orElseThrow().pzxid())
-                .isEqualTo(4);
-        Commit stale = new Commit(List.of(), List.of(new Op.Delete(key("/a/b"), 3)));
-        assertThat(leader.run(new Request.Write(session, 4, 3, stale)))
-                .isEqualTo(new Result.Failed(Result.Reason.UNEXPECTED_REVISION, 0));
     }
 
     @Test

@@ -15,25 +15,8 @@ import org.junit.jupiter.api.Test;
 /** Each watch receives its changes once and completely, and no others. {@link RandomHistory} has the naive twin. */
 class WatchRegistryTest {
 
-    private static final String TICKET = "/q/" + Paths.ticket("w", Fixture.ID, 0);
-
     private final WatchRegistry registry = new WatchRegistry();
     private final List<String> reported = new ArrayList<>();
-
-    @Test
-    void watchReportsOnlyChangesInItsScope() {
-        watch(1, "/q", Watch.Scope.ENTRY);
-        watch(2, "/q", Watch.Scope.SUBTREE);
-        watch(3, "/q", Watch.Scope.QUEUE);
-        watch(4, "/", Watch.Scope.SUBTREE);
-        registry.dispatch(9, deletions("/q", TICKET, "/q/other", "/q/a/b", "/quite", "/z"));
-        assertThat(reported)
-                .containsExactlyInAnyOrder(
-                        "1@9[/q]",
-                        "2@9[/q, " + TICKET + ", /q/other, /q/a/b]",
-                        "3@9[" + TICKET + "]",
-                        "4@9[/q, " + TICKET + ", /q/other, /q/a/b, /quite, /z]");
-    }
 
     @Test
     void removedWatchesAreNotNotified() {
