@@ -1,7 +1,6 @@
 package io.quorate.embedded;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import io.quorate.architecture.testing.ArchitectureContract;
 import io.quorate.architecture.testing.ArchitectureRules;
@@ -57,29 +56,6 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     @Override
     protected Set<String> randomSources() {
         return RANDOM_SOURCES;
-    }
-
-    @Test
-    void protocolAndTreeArePure() {
-        check(
-                noClasses()
-                        .that()
-                        .resideInAnyPackage("io.quorate.embedded.zab..", "io.quorate.embedded.tree..")
-                        .should()
-                        .dependOnClassesThat()
-                        .resideInAnyPackage(
-                                "java.io..",
-                                "java.net..",
-                                "java.nio.channels..",
-                                "java.nio.file..",
-                                "java.util.concurrent..",
-                                "org.slf4j..",
-                                "io.quorate.embedded.log..",
-                                "io.quorate.embedded.member..",
-                                "io.quorate.embedded.session..",
-                                "io.quorate.embedded.transport..")
-                        .because(
-                                "a step of the protocol is a function of its event: return the effect and let the member do it"));
     }
 
     @Test

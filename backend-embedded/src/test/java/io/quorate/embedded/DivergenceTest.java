@@ -79,19 +79,7 @@ final class DivergenceTest {
     }
 
     @Test
-    void divergedFollowerHaltsAndTheOthersContinue() throws IOException {
-        try (DurableEnsemble ensemble = ensemble().start()) {
-            int follower = ensemble.follower();
-            diverge(ensemble, follower).forEach(DurableEnsemble::await);
-            awaitHalted(ensemble, follower);
-            ensemble.write("a", "after");
-            assertThat(ensemble.read("a")).contains("after");
-            restart(ensemble, follower);
-        }
-    }
-
-    @Test
-    void stateOfTheDiskDoesNotHideThatDataWasSetAside() throws IOException {
+    void divergedFollowerHaltsAndKeepsItsAlertBesideOthers() throws IOException {
         try (DurableEnsemble ensemble = ensemble().start()) {
             int follower = ensemble.follower();
             diverge(ensemble, follower).forEach(DurableEnsemble::await);

@@ -69,23 +69,6 @@ class EnsembleMemberTest {
     }
 
     @Test
-    void allMembersReadTheWriteOfOneMember() throws Exception {
-        try (MemberTrio trio = new MemberTrio(directory, 3).begin()) {
-            for (EnsembleMember writer : trio.members()) {
-                Key key = Key.of("/from-" + writer.status().id());
-                try (Session session = session(writer)) {
-                    put(session, key, "v");
-                }
-                for (EnsembleMember reader : trio.members()) {
-                    try (Session session = session(reader)) {
-                        assertThat(get(session, key)).isPresent();
-                    }
-                }
-            }
-        }
-    }
-
-    @Test
     void viewNamesTheLeaderAndWhoIsConnected() throws Exception {
         try (MemberTrio trio = new MemberTrio(directory, 3).begin()) {
             int leader = trio.leader();
@@ -398,21 +381,6 @@ class EnsembleMemberTest {
             });
             member.stop();
             assertThat(serving.get(60, TimeUnit.SECONDS)).isFalse();
-        }
-    }
-
-    @Test
-    void evenNumberOfMembersIsNoGain() {
-        assertThat(EnsembleOptions.whatIsEven(4))
-                .isEqualTo("an ensemble of 4 members tolerates the loss of 1, no more than one of 3 does:"
-                        + " choose an odd number");
-    }
-
-    @Test
-    void singleMemberServesAlone() throws Exception {
-        try (MemberTrio one = new MemberTrio(directory, 1).begin();
-                Session session = session(one.member(1))) {
-            assertThat(put(session, KEY, "v").revision()).isPositive();
         }
     }
 

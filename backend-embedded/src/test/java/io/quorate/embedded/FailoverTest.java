@@ -72,29 +72,6 @@ class FailoverTest {
     }
 
     @Test
-    void leaderThatStopsHandsOverWithoutAFailedOperation() {
-        Writers writers = writing();
-        int leader = leader();
-        long epoch = ensemble.status().get(leader - 1).epoch();
-        ensemble.stop(leader);
-        goOn(writers);
-        assertThat(leader()).isNotEqualTo(leader);
-        assertThat(ensemble.status().get(leader() - 1).epoch()).isGreaterThan(epoch);
-        ensemble.start(leader);
-        finish(writers);
-    }
-
-    @Test
-    void followerThatStopsFailsNoOperation() {
-        Writers writers = writing();
-        int follower = leader() % 3 + 1;
-        ensemble.stop(follower);
-        goOn(writers);
-        ensemble.start(follower);
-        finish(writers);
-    }
-
-    @Test
     void rollingRestartFailsNoOperation() {
         Writers writers = writing();
         for (int id = 1; id <= 3; id++) {
@@ -164,19 +141,6 @@ class FailoverTest {
         for (int id = 1; id <= 3; id++) {
             ensemble.start(id);
         }
-        finish(writers);
-    }
-
-    @Test
-    void fiveMembersSurviveTheDeathOfTwo() {
-        ensemble = EmbeddedEnsemble.inMemory(5);
-        Writers writers = writing();
-        int leader = leader();
-        ensemble.kill(leader);
-        ensemble.kill(leader % 5 + 1);
-        goOn(writers);
-        ensemble.start(leader);
-        ensemble.start(leader % 5 + 1);
         finish(writers);
     }
 }

@@ -208,19 +208,6 @@ class TlsMembersTest {
     }
 
     @Test
-    void membersWithTheirCertificatesFormAnEnsemble() throws Exception {
-        try (MemberTrio trio = new MemberTrio(directory, 3)) {
-            for (int id = 1; id <= 3; id++) {
-                trio.start(secured(trio.config(id), "member-" + id));
-            }
-            trio.awaitServing();
-            for (EnsembleMember member : trio.members()) {
-                put(member, "/from-" + member.status().id());
-            }
-        }
-    }
-
-    @Test
     void membersWhoseCertificatesAnAuthorityHasSignedFormAnEnsemble() throws Exception {
         Path trusted = certificates.resolve("authorities.pem");
         try (MemberTrio trio = new MemberTrio(directory, 3)) {

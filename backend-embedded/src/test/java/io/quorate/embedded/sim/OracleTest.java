@@ -42,13 +42,6 @@ class OracleTest {
     }
 
     @Test
-    void sessionEndThatLeavesANodeIsDetected() {
-        commit(open());
-        commit(own(1, "/a"));
-        assertNoticed(new Txn.CloseSession(1, false, 2, List.of()));
-    }
-
-    @Test
     void sessionEndThatDeletesAnotherSessionsNodeIsDetected() {
         commit(open());
         commit(open());

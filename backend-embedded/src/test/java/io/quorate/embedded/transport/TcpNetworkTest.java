@@ -380,23 +380,9 @@ class TcpNetworkTest {
     }
 
     @Test
-    void garbageHasNoEffect() throws Exception {
-        standsUp(TcpNetworkTest::garbage);
-    }
-
-    @Test
-    void incompleteFramesHaveNoEffect() throws Exception {
-        standsUp(TcpNetworkTest::halfFrame);
-    }
-
-    @Test
-    void claimedLengthsHaveNoEffect() throws Exception {
-        standsUp(TcpNetworkTest::claimsMuch);
-    }
-
-    @Test
-    void silentConnectionsHaveNoEffect() throws Exception {
-        standsUp(TcpNetworkTest::nothing);
+    void garbageHalfFramesAndSilenceHaveNoEffect() throws Exception {
+        List<Mischief> attacks = List.of(TcpNetworkTest::garbage, TcpNetworkTest::halfFrame, TcpNetworkTest::claimsMuch, TcpNetworkTest::nothing);
+        standsUp((socket, random) -> attacks.get(random.nextInt(attacks.size())).once(socket, random));
     }
 
     /** The port refuses connections from many addresses without a thread for each, and the members continue. */

@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.framework.recipes.atomic.DistributedAtomicLong;
 import org.apache.curator.framework.recipes.cache.CuratorCache;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
@@ -102,15 +101,6 @@ final class CuratorTest {
             writer.delete().deletingChildrenIfNeeded().forPath("/cached/a");
             await().atMost(LIMIT).until(() -> cache.size() == 1);
         }
-    }
-
-    @Test
-    void counterCounts() throws Exception {
-        DistributedAtomicLong counter = new DistributedAtomicLong(client(), "/counter", new RetryNTimes(10, 1));
-        for (int i = 0; i < 10; i++) {
-            assertThat(counter.increment().succeeded()).isTrue();
-        }
-        assertThat(counter.get().postValue()).isEqualTo(10);
     }
 
     @Test

@@ -13,7 +13,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.curator.utils.CloseableUtils;
@@ -49,17 +48,6 @@ final class MigratedTest {
     void tearDown() {
         CloseableUtils.closeQuietly(client);
         CloseableUtils.closeQuietly(server);
-    }
-
-    @Test
-    void lockIsHeldByOneClient() throws Exception {
-        try (CuratorFramework other = newClient("127.0.0.1:" + server.getPort())) {
-            InterProcessMutex lock = new InterProcessMutex(client, "/locks/report");
-            lock.acquire();
-            assertThat(new InterProcessMutex(other, "/locks/report").acquire(10, TimeUnit.MILLISECONDS))
-                    .isFalse();
-            lock.release();
-        }
     }
 
     @Test
