@@ -11,7 +11,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -260,12 +259,11 @@ final class Dialer {
             socket.setSoTimeout((int) TcpSettings.HANDSHAKE_LIMIT.toMillis());
             Handshake.Established established =
                     greet(settings.security().secure(socket, false), member, Handshake.Purpose.CHANGE);
-            established.writer().write(Handshake.COMMAND, command.getBytes(StandardCharsets.UTF_8));
+            established.send(Handshake.COMMAND, command);
             // The member answers when its own time limit has passed.
             socket.setSoTimeout((int) Math.min(
                     Integer.MAX_VALUE, timeout.plus(TcpSettings.HANDSHAKE_LIMIT).toMillis()));
-            byte[] answer = Handshake.expect(established.reader(), Handshake.RESULT);
-            return new String(answer, StandardCharsets.UTF_8);
+            return established.receive(Handshake.RESULT);
         } finally {
             pending.remove(socket);
         }

@@ -124,7 +124,29 @@ final class Handshake {
             BootstrapStatus bootstrapStatus,
             FrameReader reader,
             FrameWriter writer,
-            int format) {}
+            int format) {
+
+        /** Returns the reader of the other member's messages. */
+        MessageReader messages(IncomingBudget budget) {
+            return new MessageReader(reader, budget);
+        }
+
+        /** Returns a number that identifies the read that waits for bytes now, or 0 if none does. */
+        long waitingRead() {
+            return reader.waitingRead();
+        }
+
+        /** Sends an operator's command, or its result. A result that does not fit into a frame is cut off. */
+        void send(int type, String text) throws IOException {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            writer.write(type, Arrays.copyOf(bytes, Math.min(bytes.length, FrameFormat.PART_BYTES)));
+        }
+
+        /** Waits for an operator's command, or for its result. */
+        String receive(int type) throws IOException {
+            return new String(expect(reader, type), StandardCharsets.UTF_8);
+        }
+    }
 
     private record Hello(Purpose purpose, int target, long listHash, int format, long generation) {}
 

@@ -15,6 +15,12 @@ final class IncomingBudget {
     /** The number of connections that can have their full limit at the same time. */
     private static final int FULL_SHARES = 2;
 
+    /** A connection stops reading when more bytes than this wait for the member. */
+    private static final long MAX_INCOMING_BYTES = 16L << 20;
+
+    /** Even a small heap must have room for the longest proposal and the longest request. */
+    private static final long MIN_PARTIAL_BYTES = 12L << 20;
+
     private final long maxWaitingBytes;
     private final long maxPartialBytes;
     private final AtomicInteger connections = new AtomicInteger();
@@ -29,6 +35,12 @@ final class IncomingBudget {
     IncomingBudget(long maxWaitingBytes, long maxPartialBytes) {
         this.maxWaitingBytes = maxWaitingBytes;
         this.maxPartialBytes = maxPartialBytes;
+    }
+
+    /** Returns the budget of a process with this maximum heap. */
+    static IncomingBudget forHeap(long heapBytes) {
+        long partialBytes = Math.max(MIN_PARTIAL_BYTES, Math.min(FrameFormat.MAX_MESSAGE_BYTES, heapBytes / 16));
+        return new IncomingBudget(Math.min(MAX_INCOMING_BYTES, heapBytes / 16), partialBytes);
     }
 
     void connectionOpened() {

@@ -1,5 +1,7 @@
 package io.quorate.embedded.transport;
 
+import java.util.function.LongSupplier;
+import java.time.Duration;
 import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.net.Socket;
@@ -19,6 +21,17 @@ import org.slf4j.Logger;
  */
 final class LinkWriter {
 
+    /**
+     * The limits at which a connection ends.
+     *
+     * @param bytes how much may wait for a receiver that reads nothing for the time of {@code silence}
+     * @param slowBytes how much may wait for any receiver
+     */
+    record Limits(long bytes, long slowBytes, Duration silence) {}
+
+    /** The largest number of messages that wait for one receiver. */
+    private static final int MAX_OUTGOING_MESSAGES = 1 << 17;
+
     private static final Logger log = EscapingLogger.of(LinkWriter.class);
 
     /** The largest number of messages that the sending thread writes itself. */
@@ -32,7 +45,7 @@ final class LinkWriter {
     private final MessageWriter writer;
     private final MessageReader reader;
     private final long maxUnreadBytes;
-    private final TcpSettings settings;
+    private final LongSupplier nanos;
     private final long maxBytes;
     private final long maxSlowBytes;
     private final long silenceNanos;
@@ -65,19 +78,20 @@ final class LinkWriter {
     LinkWriter(
             String name,
             Socket socket,
-            FrameWriter frames,
+            Handshake.Established connection,
             MessageReader reader,
-            TcpSettings settings,
+            Limits limits,
+            LongSupplier nanos,
             Runnable onFailure) {
         this.name = name;
         this.socket = socket;
-        this.writer = new MessageWriter(frames, reader::framesRead);
+        this.writer = new MessageWriter(connection.writer(), reader::framesRead);
         this.reader = reader;
         this.maxUnreadBytes = maxUnreadBytes(socket);
-        this.settings = settings;
-        this.maxBytes = settings.maxOutgoingBytes();
-        this.maxSlowBytes = settings.maxSlowBytes();
-        this.silenceNanos = settings.silence().toNanos();
+        this.nanos = nanos;
+        this.maxBytes = limits.bytes();
+        this.maxSlowBytes = limits.slowBytes();
+        this.silenceNanos = limits.silence().toNanos();
         this.onFailure = onFailure;
     }
 
@@ -122,7 +136,7 @@ final class LinkWriter {
      * and the receiver could not get it otherwise. Later messages count.
      */
     private long bounded(PeerMessage message) {
-        long weight = PeerMessageCodec.weight(message);
+        long weight = message.weight();
         return weight > maxBytes ? 0 : weight;
     }
 
@@ -131,14 +145,14 @@ final class LinkWriter {
      * or is much too slow.
      */
     private boolean isLost(long weight) {
-        if (outgoing.size() >= TcpSettings.MAX_OUTGOING_MESSAGES || weight > maxSlowBytes) {
+        if (outgoing.size() >= MAX_OUTGOING_MESSAGES || weight > maxSlowBytes) {
             return true;
         }
         if (weight <= maxBytes) {
             framesWhenOver = -1;
             return false;
         }
-        long now = settings.now();
+        long now = nanos.getAsLong();
         long frames = writer.framesWritten();
         if (frames != framesWhenOver) {
             framesWhenOver = frames;
@@ -151,7 +165,7 @@ final class LinkWriter {
     private boolean isLittle(PeerMessage last) {
         return outgoing.size() <= DIRECT_MESSAGES
                 && outgoingWeight <= DIRECT_BYTES
-                && PeerMessageCodec.weight(last) <= DIRECT_BYTES;
+                && last.weight() <= DIRECT_BYTES;
     }
 
     private void wakeWriter() {
@@ -211,7 +225,7 @@ final class LinkWriter {
     synchronized void close() {
         if (!draining) {
             draining = true;
-            drainingSince = settings.now();
+            drainingSince = nanos.getAsLong();
             dropSnapshot();
             wakeWriter();
         }
@@ -232,7 +246,7 @@ final class LinkWriter {
 
     /** Returns whether the connection was closed longer ago than the allowed silence. */
     synchronized boolean isStuck() {
-        return draining && settings.now() - drainingSince > silenceNanos;
+        return draining && nanos.getAsLong() - drainingSince > silenceNanos;
     }
 
     /** Clears the queue, because the socket is closed. */
@@ -270,10 +284,10 @@ final class LinkWriter {
         boolean idle;
         synchronized (this) {
             long pause = Math.max(1, silenceNanos / 4);
-            long since = settings.now();
+            long since = nanos.getAsLong();
             for (long left = pause;
                     writing || (outgoing.isEmpty() && !draining && left > 0);
-                    left = pause - (settings.now() - since)) {
+                    left = pause - (nanos.getAsLong() - since)) {
                 TimeUnit.NANOSECONDS.timedWait(this, writing ? pause : left);
             }
             idle = outgoing.isEmpty();
@@ -346,7 +360,7 @@ final class LinkWriter {
     private static long unshared(PeerMessage message) {
         boolean isReplicated = message instanceof PeerMessage.Protocol || message instanceof PeerMessage.SnapshotChunk;
         // The window of the sessions limits their requests, and those go to one member only.
-        return isReplicated || message instanceof PeerMessage.ToLeader ? ProtocolCodec.WEIGHT : message.weight();
+        return isReplicated || message instanceof PeerMessage.ToLeader ? PeerMessage.OVERHEAD_BYTES : message.weight();
     }
 
     /** Returns a message that may overtake a snapshot, or {@code null}. */

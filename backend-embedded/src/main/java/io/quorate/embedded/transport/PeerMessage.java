@@ -1,5 +1,6 @@
 package io.quorate.embedded.transport;
 
+import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.tree.Request;
 import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.zab.LogPoint;
@@ -10,6 +11,9 @@ import java.util.List;
 
 /** A message from one member to another. Immutable, so members of one process share the object. */
 public sealed interface PeerMessage {
+
+    /** The approximate heap size of a message or a record without its content. */
+    long OVERHEAD_BYTES = 64;
 
     /**
      * Returns whether the message may overtake a snapshot, a history that the store still reads, and the messages after
@@ -30,7 +34,33 @@ public sealed interface PeerMessage {
 
     /** Returns the approximate heap size of the message in bytes. */
     default long weight() {
-        return PeerMessageCodec.weight(this);
+        if (this instanceof Protocol protocol) {
+            return protocol.message() instanceof Message.Propose propose
+                    ? weight(propose.records())
+                    : OVERHEAD_BYTES;
+        } else if (this instanceof Submit submit) {
+            return submit.operation().weight();
+        } else if (this instanceof Control control) {
+            return control.request().weight();
+        } else if (this instanceof SnapshotChunk chunk) {
+            return OVERHEAD_BYTES + chunk.bytes().length;
+        } else if (this instanceof RoundConfirmed confirmed) {
+            return OVERHEAD_BYTES + 24L * confirmed.gone().size();
+        } else if (this instanceof AskRound ask) {
+            return OVERHEAD_BYTES + 24L * ask.sessions().size();
+        } else if (this instanceof Report report) {
+            return OVERHEAD_BYTES + report.text().length();
+        }
+        return OVERHEAD_BYTES;
+    }
+
+    /** Returns the approximate heap size of a proposal with these records. */
+    static long weight(List<LogRecord> records) {
+        long weight = OVERHEAD_BYTES;
+        for (LogRecord record : records) {
+            weight += OVERHEAD_BYTES + record.payload().length;
+        }
+        return weight;
     }
 
     /** A message of the protocol. */

@@ -8,7 +8,6 @@ import io.quorate.embedded.tree.Request;
 import io.quorate.embedded.tree.RequestCodec;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.MemberList;
-import io.quorate.embedded.zab.Message;
 import io.quorate.embedded.zab.ZabConfig;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -267,27 +266,5 @@ final class PeerMessageCodec {
         if (!address.isEmpty()) {
             PeerAddress.parse(address);
         }
-    }
-
-    /** Returns the approximate heap size of a message in bytes. */
-    static long weight(PeerMessage message) {
-        if (message instanceof PeerMessage.Protocol protocol) {
-            return protocol.message() instanceof Message.Propose propose
-                    ? ProtocolCodec.weight(propose.records())
-                    : ProtocolCodec.WEIGHT;
-        } else if (message instanceof PeerMessage.Submit submit) {
-            return submit.operation().weight();
-        } else if (message instanceof PeerMessage.Control control) {
-            return control.request().weight();
-        } else if (message instanceof PeerMessage.SnapshotChunk chunk) {
-            return ProtocolCodec.WEIGHT + chunk.bytes().length;
-        } else if (message instanceof PeerMessage.RoundConfirmed confirmed) {
-            return ProtocolCodec.WEIGHT + 24L * confirmed.gone().size();
-        } else if (message instanceof PeerMessage.AskRound ask) {
-            return ProtocolCodec.WEIGHT + 24L * ask.sessions().size();
-        } else if (message instanceof PeerMessage.Report report) {
-            return ProtocolCodec.WEIGHT + report.text().length();
-        }
-        return ProtocolCodec.WEIGHT;
     }
 }

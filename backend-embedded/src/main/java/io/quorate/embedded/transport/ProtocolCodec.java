@@ -25,9 +25,6 @@ import java.util.List;
  */
 final class ProtocolCodec {
 
-    /** The approximate heap size of a message without its content. */
-    static final long WEIGHT = 64;
-
     private static final int FOLLOWER_INFO = 17;
     private static final int LEADER_INFO = 18;
     private static final int ACK_EPOCH = 19;
@@ -251,21 +248,13 @@ final class ProtocolCodec {
 
     // ---- size
 
-    static long weight(List<LogRecord> records) {
-        long weight = WEIGHT;
-        for (LogRecord record : records) {
-            weight += WEIGHT + record.payload().length;
-        }
-        return weight;
-    }
-
     /**
      * Splits a proposal into parts of approximately the given size. So a follower that needs many records regularly
      * hears from its leader, and neither end has all of them in one message.
      */
     static List<Message.Propose> split(Message.Propose proposal, long bytes) {
         List<LogRecord> all = proposal.records();
-        if (weight(all) <= bytes) {
+        if (PeerMessage.weight(all) <= bytes) {
             return List.of(proposal);
         }
         List<Message.Propose> parts = new ArrayList<>();
@@ -274,7 +263,7 @@ final class ProtocolCodec {
         for (int i = 0; i < all.size(); i++) {
             LogRecord record = all.get(i);
             part.add(record);
-            weight += WEIGHT + record.payload().length;
+            weight += PeerMessage.OVERHEAD_BYTES + record.payload().length;
             boolean last = i + 1 == all.size();
             if (last || weight >= bytes) {
                 parts.add(new Message.Propose(

@@ -62,13 +62,14 @@ final class TcpLink {
         this.established = established;
         this.raw = raw;
         this.budget = transport.incoming;
-        this.reader = new MessageReader(established.reader(), budget);
+        this.reader = established.messages(budget);
         this.writer = new LinkWriter(
                 "the connection of member " + settings.member() + " to member " + member(),
                 secured,
-                established.writer(),
+                established,
                 reader,
-                settings,
+                new LinkWriter.Limits(settings.maxOutgoingBytes(), settings.maxSlowBytes(), settings.silence()),
+                settings.monotonicNanos(),
                 this::closeSocket);
         this.since = settings.now();
     }
@@ -146,7 +147,7 @@ final class TcpLink {
      * @param nanos the time since the last call, without pauses of this process
      */
     void closeIfSilent(long nanos) {
-        long read = established.reader().waitingRead();
+        long read = established.waitingRead();
         silentNanos = read != 0 && read == waitingRead ? silentNanos + nanos : 0;
         waitingRead = read;
         if (silentNanos > settings.silence().toNanos()) {
@@ -224,7 +225,7 @@ final class TcpLink {
     }
 
     private void receive(PeerMessage message) {
-        long weight = PeerMessageCodec.weight(message);
+        long weight = message.weight();
         synchronized (this) {
             if (!ended) {
                 incomingWeight += weight;

@@ -10,8 +10,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -400,7 +398,7 @@ public final class TcpNetwork implements Network, Closeable {
     /** Carries out the command of another process, and answers it. */
     private void perform(Handshake.Established established, Socket socket, PeerSecurity.Secured secured)
             throws IOException {
-        String command = new String(Handshake.expect(established.reader(), Handshake.COMMAND), StandardCharsets.UTF_8);
+        String command = established.receive(Handshake.COMMAND);
         int member = established.peer().sender();
         String caller = "a command over the network as " + secured.describe(member);
         Optional<String> objection = addresses.checkCaller(member, secured);
@@ -409,9 +407,7 @@ public final class TcpNetwork implements Network, Closeable {
             String failure = objection
                     .map(why -> why + ". Use the configuration of a member that runs")
                     .orElseGet(() -> settings.commands().perform(command, member, caller));
-            byte[] answer = failure.getBytes(StandardCharsets.UTF_8);
-            int length = Math.min(answer.length, FrameFormat.PART_BYTES);
-            established.writer().write(Handshake.RESULT, Arrays.copyOf(answer, length));
+            established.send(Handshake.RESULT, failure);
         }
     }
 

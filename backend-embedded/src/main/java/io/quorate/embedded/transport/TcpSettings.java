@@ -59,15 +59,6 @@ public record TcpSettings(
     /** The rate of connections from an address of a member, which other programs may share. */
     static final ConnectionRate.Limit MEMBER_RATE = new ConnectionRate.Limit(500, 500);
 
-    /** A connection stops reading when more bytes than this wait for the member. */
-    private static final long MAX_INCOMING_BYTES = 16L << 20;
-
-    /** Even a small heap must have room for the longest proposal and the longest request. */
-    private static final long MIN_PARTIAL_BYTES = 12L << 20;
-
-    /** The largest number of messages that wait for one receiver. */
-    static final int MAX_OUTGOING_MESSAGES = 1 << 17;
-
     /** Checks that the addresses contain that of the member. */
     public TcpSettings {
         if (!members.all().containsKey(member)) {
@@ -89,12 +80,6 @@ public record TcpSettings(
      */
     long maxSlowBytes() {
         return Math.min(256L << 20, heapBytes / 8);
-    }
-
-    /** Returns a new budget for the received data of all connections. */
-    IncomingBudget newIncomingBudget() {
-        long partialBytes = Math.max(MIN_PARTIAL_BYTES, Math.min(FrameFormat.MAX_MESSAGE_BYTES, heapBytes / 16));
-        return new IncomingBudget(Math.min(MAX_INCOMING_BYTES, maxOutgoingBytes()), partialBytes);
     }
 
     long now() {

@@ -58,7 +58,7 @@ final class TcpTransport implements Transport {
     TcpTransport(TcpSettings settings, TcpNetwork network) {
         this.settings = settings;
         this.network = network;
-        this.incoming = settings.newIncomingBudget();
+        this.incoming = IncomingBudget.forHeap(settings.heapBytes());
     }
 
     // ---- called by the member

@@ -145,7 +145,7 @@ public final class AccessList {
                 && grants.get(0).permissions == ALL
                 && grants.get(0).to.isSame(ANYONE);
         this.bytes = open ? 0 : sum;
-        this.digest = open ? 0 : Digest.access(grants);
+        this.digest = open ? 0 : digest(grants);
     }
 
     /** Returns the entries in the order that the client has chosen. */
@@ -213,40 +213,13 @@ public final class AccessList {
         return bytes;
     }
 
-    // ---- encoding
-
-    void write(BinaryOutput output) {
-        output.number(grants.size());
+    /** Returns the hash of an access list that is not open. That of an open one is 0. */
+    private static long digest(List<Grant> grants) {
+        long hash = 0;
         for (Grant grant : grants) {
-            output.signed(grant.permissions);
-            write(output, grant.to);
+            Identity to = grant.to();
+            hash = Hashes.text(Hashes.text(hash + grant.permissions() * Hashes.K1, to.scheme()), to.name());
         }
-    }
-
-    static AccessList read(BinaryInput input) {
-        List<Grant> grants =
-                input.list(TreeLimits.HARD_COMMIT_SIZE, each -> new Grant(each.signedInt(), readIdentity(each)));
-        if (grants.isEmpty()) {
-            throw new MalformedDataException("an access list must have an entry");
-        }
-        return new AccessList(grants);
-    }
-
-    /** Reads an access list that is not {@link #OPEN}, which has a shorter form. */
-    static AccessList readRestricted(BinaryInput input) {
-        AccessList list = read(input);
-        if (list.isOpen()) {
-            throw new MalformedDataException("an access list is not in its shortest form");
-        }
-        return list;
-    }
-
-    static void write(BinaryOutput output, Identity identity) {
-        output.text(identity.scheme);
-        output.text(identity.name);
-    }
-
-    static Identity readIdentity(BinaryInput input) {
-        return new Identity(input.text(TreeLimits.HARD_TXN_BYTES), input.text(TreeLimits.HARD_TXN_BYTES));
+        return hash;
     }
 }

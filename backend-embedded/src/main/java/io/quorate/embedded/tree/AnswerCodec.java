@@ -153,18 +153,18 @@ public final class AnswerCodec {
         if (result instanceof Result.Created created) {
             long hash = CREATED;
             for (String path : created.paths()) {
-                hash = Digest.text(hash, path);
+                hash = Hashes.text(hash, path);
             }
             return hash;
         }
         if (result instanceof Result.Dequeued dequeued) {
-            return Digest.mix(DEQUEUED * 31L + (dequeued.existed() ? 1 : 0));
+            return Hashes.mix(DEQUEUED * 31L + (dequeued.existed() ? 1 : 0));
         }
         if (result instanceof Result.Failed failed) {
-            return Digest.mix(((FAILED * 31L + failed.reason().number()) << 32) + failed.position());
+            return Hashes.mix(((FAILED * 31L + failed.reason().number()) << 32) + failed.position());
         }
         Result.LimitExceeded exceeded = (Result.LimitExceeded) result;
-        long limit = Digest.mix(((LIMIT_EXCEEDED * 31L + exceeded.limit().number()) << 32) + exceeded.position());
-        return Digest.mix(Digest.mix(limit + exceeded.bound()) + exceeded.actual());
+        long limit = Hashes.mix(((LIMIT_EXCEEDED * 31L + exceeded.limit().number()) << 32) + exceeded.position());
+        return Hashes.mix(Hashes.mix(limit + exceeded.bound()) + exceeded.actual());
     }
 }

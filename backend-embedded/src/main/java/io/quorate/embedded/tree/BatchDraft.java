@@ -36,7 +36,7 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions
         PendingNode node = draft.pending.node(path);
         if (op instanceof TreeOp.Update update) {
             Result failure = check(position, node, AccessList.WRITE, node, update.version());
-            NodeChange.Updated change = new NodeChange.Updated(path, Znode.data(update.value()));
+            NodeChange.Updated change = new NodeChange.Updated(path, NodeChange.dataOf(update.value()));
             return failure != null ? failure : draft.update(position, revisions.extractFrom(change), Op.ANY_REVISION);
         } else if (op instanceof TreeOp.Delete delete) {
             PendingNode parent = draft.pending.node(Paths.parent(path));
@@ -63,7 +63,7 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions
             return new Result.LimitExceeded(LimitKind.KEY_BYTES, position, TreeOp.MAX_PATH_BYTES, bytes);
         }
         NodeChange.Created created = new NodeChange.Created(
-                path, Znode.data(create.value()), create.mode().kind(), create.ttlMillis(), true, create.access());
+                path, NodeChange.dataOf(create.value()), create.mode().kind(), create.ttlMillis(), true, create.access());
         return draft.create(position, created, null);
     }
 

@@ -1,11 +1,13 @@
 package io.quorate.embedded.tree;
 
+import static io.quorate.embedded.tree.Hashes.mix;
+import static io.quorate.embedded.tree.Hashes.text;
+
 import io.quorate.embedded.zab.Roster;
 import io.quorate.embedded.zab.ZabConfig;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -13,7 +15,7 @@ import java.util.Map;
  *
  * <p>A sum does not depend on the order, so a change only subtracts the old hash of a part and adds the new one. The
  * digest detects faults, not forgeries. A multilinear hash with a random odd factor for each field combines the fields
- * of a part, so a change of a single field always changes the hash. The finalizer of SplitMix64 then mixes the bits.
+ * of a part, so a change of a single field always changes the hash.
  */
 final class Digest {
 
@@ -35,31 +37,6 @@ final class Digest {
     private static final long K13 = 0xBF58476D1CE4E5B9L;
 
     private Digest() {}
-
-    static long mix(long value) {
-        long z = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
-        z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
-        return z ^ (z >>> 31);
-    }
-
-    /** Hashes a text, four characters at a time. */
-    static long text(long seed, String text) {
-        long hash = seed * K0 + text.length();
-        int i = 0;
-        for (; i <= text.length() - 4; i += 4) {
-            long four = text.charAt(i)
-                    | ((long) text.charAt(i + 1) << 16)
-                    | ((long) text.charAt(i + 2) << 32)
-                    | ((long) text.charAt(i + 3) << 48);
-            hash = (hash ^ four) * K1;
-            hash ^= hash >>> 29;
-        }
-        for (; i < text.length(); i++) {
-            hash = (hash ^ text.charAt(i)) * K1;
-            hash ^= hash >>> 29;
-        }
-        return mix(hash);
-    }
 
     static long node(Znode node) {
         return metadata(node) + value(node);
@@ -84,16 +61,6 @@ final class Digest {
             hash += children.cversion * K11 + children.sequence * K12 + children.count * K13;
         }
         return mix(hash);
-    }
-
-    /** Returns the hash of an access list that is not open. That of an open one is 0. */
-    static long access(List<AccessList.Grant> grants) {
-        long hash = 0;
-        for (AccessList.Grant grant : grants) {
-            AccessList.Identity to = grant.to();
-            hash = text(text(hash + grant.permissions() * K1, to.scheme()), to.name());
-        }
-        return hash;
     }
 
     /**

@@ -106,7 +106,7 @@ final class Draft {
         if (tooMany != null) {
             return tooMany;
         }
-        long owner = created.ttlMillis();
+        long owner = 0;
         if (created.kind() == NodeKind.EPHEMERAL && session != null) {
             Result tooManyOwned = gain(position, path, session);
             if (tooManyOwned != null) {
@@ -191,7 +191,7 @@ final class Draft {
         if (tooMany == null) {
             PendingNode after = change(path, node);
             after.mzxid = index;
-            after.version = PendingNode.nextVersion(node.version);
+            after.version = Znode.nextVersion(node.version);
             after.sizeInBytes = size;
             pending.totalBytes += more;
             growth.resized(position, node.kind, more);
@@ -208,7 +208,7 @@ final class Draft {
         if (tooMany == null) {
             PendingNode after = change(permitted.path(), node);
             after.access = permitted.access();
-            after.aversion = PendingNode.nextVersion(node.aversion);
+            after.aversion = Znode.nextVersion(node.aversion);
             after.sizeInBytes += more;
             pending.totalBytes += more;
             growth.resized(position, node.kind, more);

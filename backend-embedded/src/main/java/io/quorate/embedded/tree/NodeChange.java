@@ -1,5 +1,6 @@
 package io.quorate.embedded.tree;
 
+import io.quorate.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,11 @@ public sealed interface NodeChange {
 
     /** Returns the path of the node. */
     String path();
+
+    /** Returns a value as changes and nodes keep it. */
+    static byte @Nullable [] dataOf(@Nullable Bytes value) {
+        return value == null ? null : value.toByteArray();
+    }
 
     /**
      * The creation of a node, whose parent exists.

@@ -32,7 +32,7 @@ final class Pending {
         this.state = state;
         this.nodeCount = state.nodes();
         this.totalBytes = state.totalBytes();
-        this.sessionCount = state.sessions.all().size();
+        this.sessionCount = state.sessionRecords().size();
     }
 
     /** Returns the shadow of a node, which may be a deleted one, or {@code null} if it has none. */
@@ -54,8 +54,8 @@ final class Pending {
         if (shadow != null) {
             return shadow.exists ? shadow : null;
         }
-        Znode node = state.tree.find(path);
-        return node == null ? null : new PendingNode(node);
+        Znode node = state.node(path);
+        return node == null ? null : new PendingNode(node, node.stat());
     }
 
     /** Returns a session that is open or about to be closed, or {@code null}. */
@@ -65,7 +65,7 @@ final class Pending {
         if (pending != null) {
             return pending;
         }
-        SessionRecord record = state.sessions.find(id);
+        SessionRecord record = state.sessionRecord(id);
         return record == null ? null : new PendingSession(record);
     }
 

@@ -11,6 +11,8 @@ final class PendingNode {
     final long index;
 
     final NodeKind kind;
+
+    /** The session that owns it, or 0. */
     final long owner;
 
     /** Whether the node exists; if not, the other fields mean nothing. */
@@ -41,13 +43,13 @@ final class PendingNode {
     }
 
     /** Creates a copy of an applied node. */
-    PendingNode(Znode node) {
-        this(0, node.kind, node.owner, node.sizeInBytes(), node.access);
-        mzxid = node.mzxid;
-        version = node.version;
-        children = node.childCount();
-        sequence = node.children == null ? 0 : node.children.sequence;
-        aversion = node.aversion;
+    PendingNode(Znode node, Stat stat) {
+        this(0, stat.kind(), stat.ephemeralOwner(), node.sizeInBytes(), node.access());
+        mzxid = stat.mzxid();
+        version = stat.version();
+        children = stat.children();
+        sequence = stat.sequence();
+        aversion = stat.aversion();
     }
 
     /** Creates a copy that a proposal changes. */
@@ -58,10 +60,5 @@ final class PendingNode {
         children = before.children;
         sequence = before.sequence;
         aversion = before.aversion;
-    }
-
-    /** Returns the version after an update. It is never −1, which stands for any version in a request. */
-    static int nextVersion(int version) {
-        return version == -2 ? 0 : version + 1;
     }
 }

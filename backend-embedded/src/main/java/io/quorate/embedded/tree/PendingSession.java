@@ -39,8 +39,8 @@ final class PendingSession {
         this(record.id, record.opening);
         lastOperation = record.lastOperation();
         acknowledged = record.acknowledged();
-        ephemerals = record.ephemerals.size();
-        ephemeralPathBytes = record.ephemeralPathBytes;
+        ephemerals = record.ephemeralCount();
+        ephemeralPathBytes = record.ephemeralPathBytes();
     }
 
     void record(long proposal, long operation, long newAcknowledged, Result result) {

@@ -68,7 +68,7 @@ public final class RequestCodec {
             output.number(batch.session());
             output.fixed(batch.connection());
             output.number(batch.client().size());
-            batch.client().forEach(identity -> AccessList.write(output, identity));
+            batch.client().forEach(identity -> AccessListCodec.write(output, identity));
             output.number(batch.ops().size());
             batch.ops().forEach(op -> writeTreeOp(output, op));
         } else {
@@ -86,7 +86,7 @@ public final class RequestCodec {
             enqueue.queues().forEach(queue -> output.text(queue.toString()));
             output.text(enqueue.label());
             output.text(enqueue.id());
-            output.data(Znode.data(enqueue.value()));
+            output.data(NodeChange.dataOf(enqueue.value()));
         } else if (operation instanceof Request.Dequeue dequeue) {
             begin(output, DEQUEUE, dequeue);
             output.text(dequeue.ticket().toString());
@@ -126,10 +126,10 @@ public final class RequestCodec {
     private static void writeOp(BinaryOutput output, Op op) {
         if (op instanceof Op.Create create) {
             begin(output, create.lifetime() == Op.Lifetime.SESSION ? OP_CREATE_OWNED : OP_CREATE, create.key());
-            output.data(Znode.data(create.value()));
+            output.data(NodeChange.dataOf(create.value()));
         } else if (op instanceof Op.Update update) {
             begin(output, OP_UPDATE, update.key());
-            output.data(Znode.data(update.value()));
+            output.data(NodeChange.dataOf(update.value()));
             output.signed(update.expectedRevision());
         } else if (op instanceof Op.Delete delete) {
             begin(output, OP_DELETE, delete.key());
@@ -140,13 +140,13 @@ public final class RequestCodec {
     private static void writeTreeOp(BinaryOutput output, TreeOp op) {
         if (op instanceof TreeOp.Create create) {
             begin(output, TREE_CREATE, op.path());
-            output.data(Znode.data(create.value()));
+            output.data(NodeChange.dataOf(create.value()));
             output.octet(create.mode().number());
             output.number(create.ttlMillis());
-            create.access().write(output);
+            AccessListCodec.write(output, create.access());
         } else if (op instanceof TreeOp.Update update) {
             begin(output, TREE_UPDATE, op.path());
-            output.data(Znode.data(update.value()));
+            output.data(NodeChange.dataOf(update.value()));
             output.signed(update.version());
         } else if (op instanceof TreeOp.Delete delete) {
             begin(output, TREE_DELETE, op.path());
@@ -156,7 +156,7 @@ public final class RequestCodec {
             output.signed(check.version());
         } else if (op instanceof TreeOp.Permit permit) {
             begin(output, TREE_PERMIT, op.path());
-            permit.access().write(output);
+            AccessListCodec.write(output, permit.access());
             output.signed(permit.version());
         }
     }
@@ -194,7 +194,7 @@ public final class RequestCodec {
                 new Request.Batch(
                         input.positive(),
                         input.fixed(),
-                        input.list(TreeLimits.HARD_COMMIT_SIZE, AccessList::readIdentity),
+                        input.list(TreeLimits.HARD_COMMIT_SIZE, AccessListCodec::readIdentity),
                         input.list(TreeLimits.HARD_COMMIT_SIZE, RequestCodec::readTreeOp));
             case WRITE, ENQUEUE, DEQUEUE -> readOperation(input, type);
             default -> throw new MalformedDataException("no request has the type " + type);
@@ -253,7 +253,7 @@ public final class RequestCodec {
             case TREE_UPDATE -> new TreeOp.Update(input.pathOrRoot(), readValue(input), input.signedInt());
             case TREE_DELETE -> new TreeOp.Delete(input.path(), input.signedInt());
             case TREE_CHECK -> new TreeOp.Check(input.pathOrRoot(), input.signedInt());
-            case TREE_PERMIT -> new TreeOp.Permit(input.pathOrRoot(), AccessList.read(input), input.signedInt());
+            case TREE_PERMIT -> new TreeOp.Permit(input.pathOrRoot(), AccessListCodec.read(input), input.signedInt());
             default -> throw new MalformedDataException("no operation of a batch has the type " + type);
         };
     }
@@ -266,7 +266,7 @@ public final class RequestCodec {
         if (!path.equals(Paths.ROOT) && !Paths.isWalkable(mode.isSequential() ? path + '0' : path)) {
             throw new MalformedDataException("a node to be created has no valid path");
         }
-        return new TreeOp.Create(path, value, mode, input.index(), AccessList.read(input));
+        return new TreeOp.Create(path, value, mode, input.index(), AccessListCodec.read(input));
     }
 
     private static Key readKey(BinaryInput input) {

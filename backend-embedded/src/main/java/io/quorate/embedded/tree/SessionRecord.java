@@ -1,5 +1,6 @@
 package io.quorate.embedded.tree;
 
+import java.util.List;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -53,6 +54,19 @@ final class SessionRecord {
 
     long lastOperation() {
         return lastOperation;
+    }
+
+    int ephemeralCount() {
+        return ephemerals.size();
+    }
+
+    long ephemeralPathBytes() {
+        return ephemeralPathBytes;
+    }
+
+    /** Returns the paths of the nodes that this session owns. */
+    List<String> ephemeralPaths() {
+        return ephemerals.stream().map(Znode::path).toList();
     }
 
     /** Returns the answer of an operation, or empty if the operation is unknown or acknowledged. */

@@ -163,7 +163,7 @@ public final class SnapshotLoader {
         }
         node.array = input.data();
         if ((kind & SnapshotWriter.RESTRICTED) != 0) {
-            node.access = AccessList.readRestricted(input);
+            node.access = AccessListCodec.readRestricted(input);
             node.shareAccess();
         }
         if (node.czxid < 0) {

@@ -215,7 +215,7 @@ public final class SnapshotWriter implements AutoCloseable {
         output.signed(children == null ? 0 : children.sequence);
         output.data(node.array, node.dataLength());
         if (!node.access.isOpen()) {
-            node.access.write(output);
+            AccessListCodec.write(output, node.access);
         }
     }
 }

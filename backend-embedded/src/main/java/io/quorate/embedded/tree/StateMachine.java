@@ -1,5 +1,6 @@
 package io.quorate.embedded.tree;
 
+import java.util.Collection;
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.InvalidKeyException;
@@ -154,7 +155,7 @@ public final class StateMachine {
 
     /** Returns the digest of the whole replicated state, including the index. */
     public long digest() {
-        return Digest.mix(appliedIndex) + tree.digest() + sessions.digest() + Digest.roster(roster);
+        return Hashes.mix(appliedIndex) + tree.digest() + sessions.digest() + Digest.roster(roster);
     }
 
     /** Returns the number of nodes, including the root. */
@@ -360,7 +361,7 @@ public final class StateMachine {
             if (paths.size() >= max) {
                 return paths;
             }
-            if (node.childCount() == 0 && hasOutlived(node, nowMillis)) {
+            if (node.hasOutlived(nowMillis)) {
                 paths.add(node.path());
             }
         }
@@ -376,9 +377,23 @@ public final class StateMachine {
                 .toList();
     }
 
-    /** Returns whether a TTL node has been unmodified for longer than its time to live. */
-    static boolean hasOutlived(Znode node, long nowMillis) {
-        return nowMillis - node.mtime > node.owner;
+    // ---- for the leader's validation: the state's own objects, which change with the next transaction
+
+    /** Returns the node at a path, or {@code null}. */
+    @Nullable
+    Znode node(String path) {
+        return tree.find(path);
+    }
+
+    /** Returns an open session, or {@code null}. */
+    @Nullable
+    SessionRecord sessionRecord(long id) {
+        return sessions.find(id);
+    }
+
+    /** Returns all open sessions. */
+    Collection<SessionRecord> sessionRecords() {
+        return sessions.all();
     }
 
     // ---- snapshots

@@ -105,7 +105,7 @@ public final class TxnCodec {
                 output.number(created.ttlMillis());
             }
             if (!created.access().isOpen()) {
-                created.access().write(output);
+                AccessListCodec.write(output, created.access());
             }
         } else if (change instanceof NodeChange.Updated updated) {
             output.octet(UPDATED);
@@ -114,7 +114,7 @@ public final class TxnCodec {
         } else if (change instanceof NodeChange.Permitted permitted) {
             output.octet(PERMITTED);
             output.text(permitted.path());
-            permitted.access().write(output);
+            AccessListCodec.write(output, permitted.access());
         } else {
             output.octet(DELETED);
             output.text(change.path());
@@ -178,7 +178,7 @@ public final class TxnCodec {
         return switch (type) {
             case UPDATED -> new NodeChange.Updated(input.pathOrRoot(), input.data());
             case DELETED -> new NodeChange.Deleted(input.path());
-            case PERMITTED -> new NodeChange.Permitted(input.pathOrRoot(), AccessList.read(input));
+            case PERMITTED -> new NodeChange.Permitted(input.pathOrRoot(), AccessListCodec.read(input));
             default -> readCreated(input, type);
         };
     }
@@ -191,7 +191,7 @@ public final class TxnCodec {
         String path = input.path();
         byte[] data = input.data();
         long ttlMillis = kind == NodeKind.TTL ? input.positive() : 0;
-        AccessList access = (type & RESTRICTED) == 0 ? AccessList.OPEN : AccessList.readRestricted(input);
+        AccessList access = (type & RESTRICTED) == 0 ? AccessList.OPEN : AccessListCodec.readRestricted(input);
         return new NodeChange.Created(path, data, kind, ttlMillis, (type & SEQUENTIAL) != 0, access);
     }
 

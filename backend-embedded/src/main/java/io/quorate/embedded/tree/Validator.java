@@ -63,7 +63,7 @@ public final class Validator {
         this.portLimits = Reserve.leftOf(limits);
         this.pending = new Pending(state);
         this.lastIndex = state.appliedIndex();
-        for (SessionRecord session : state.sessions.all()) {
+        for (SessionRecord session : state.sessionRecords()) {
             sessions.put(ByteBuffer.wrap(session.opening.password()), session.id);
             reserve.opened(session.opening.ownerName());
         }
@@ -163,10 +163,9 @@ public final class Validator {
     /** Returns the paths of the nodes that a session owns after all proposals. */
     private Set<String> ownedBy(PendingSession session) {
         Set<String> paths = new LinkedHashSet<>();
-        SessionRecord applied = state.sessions.find(session.id);
+        SessionRecord applied = state.sessionRecord(session.id);
         if (applied != null) {
-            for (Znode node : applied.ephemerals) {
-                String path = node.path();
+            for (String path : applied.ephemeralPaths()) {
                 PendingNode shadow = pending.shadow(path);
                 if (shadow == null
                         || (shadow.exists && shadow.kind == NodeKind.EPHEMERAL && shadow.owner == session.id)) {
@@ -277,14 +276,14 @@ public final class Validator {
         String path = op.key().toString();
         if (op instanceof Op.Update update) {
             return draft.update(
-                    position, new NodeChange.Updated(path, Znode.data(update.value())), update.expectedRevision());
+                    position, new NodeChange.Updated(path, NodeChange.dataOf(update.value())), update.expectedRevision());
         }
         if (op instanceof Op.Delete delete) {
             return draft.delete(position, path, delete.expectedRevision());
         }
         Op.Create create = (Op.Create) op;
         NodeKind kind = create.lifetime() == Op.Lifetime.SESSION ? NodeKind.EPHEMERAL : NodeKind.PERSISTENT;
-        NodeChange.Created created = new NodeChange.Created(path, Znode.data(create.value()), kind, 0, true);
+        NodeChange.Created created = new NodeChange.Created(path, NodeChange.dataOf(create.value()), kind, 0, true);
         return draft.create(position, created, NodeKind.PERSISTENT);
     }
 
@@ -293,7 +292,7 @@ public final class Validator {
         if (tickets > limits.commitSize()) {
             return new Result.LimitExceeded(LimitKind.COMMIT_SIZE, 0, limits.commitSize(), tickets);
         }
-        byte[] data = Znode.data(enqueue.value());
+        byte[] data = NodeChange.dataOf(enqueue.value());
         long bytes = data == null ? 0 : (long) data.length * tickets;
         if (bytes > limits.txnBytes()) {
             // Check this before encoding a copy of the value for each ticket.
@@ -429,9 +428,9 @@ public final class Validator {
     /** Deletes a node, and with it each parent that is a container and had no other child. */
     private void reap(String path, Draft draft) {
         String parentPath = Paths.parent(path);
-        Znode parent = state.tree.find(parentPath);
+        Znode parent = state.node(parentPath);
         boolean isLast = parent != null
-                && parent.kind == NodeKind.CONTAINER
+                && parent.stat().kind() == NodeKind.CONTAINER
                 && parent.childCount() == 1
                 && pending.shadow(parentPath) == null;
         require(draft.delete(0, path, Op.ANY_REVISION));
@@ -442,13 +441,13 @@ public final class Validator {
 
     /** Returns whether the state allows to reap a node, and no proposal has changed it since. */
     private boolean isReapable(String path, long nowMillis) {
-        Znode node = state.tree.find(path);
+        Znode node = state.node(path);
         if (node == null || pending.shadow(path) != null) {
             return false;
         }
         return node.isSpentContainer()
-                || (node.isUnusedContainer() && node.mtime < unusedBeforeMillis)
-                || (node.kind == NodeKind.TTL && node.childCount() == 0 && StateMachine.hasOutlived(node, nowMillis));
+                || (node.isUnusedContainer() && node.stat().mtime() < unusedBeforeMillis)
+                || node.hasOutlived(nowMillis);
     }
 
     private static ValidationResult refused(Result result) {

@@ -1,6 +1,5 @@
 package io.quorate.embedded.tree;
 
-import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.spi.QueueEntry;
 import java.util.Arrays;
@@ -90,7 +89,7 @@ final class Znode {
         this.name = name;
         this.kind = kind;
         this.pathLength = (char) (parent == null ? 0 : parent.pathLength + 1 + name.length());
-        this.pathHash = parent == null ? 0 : Digest.text(parent.pathHash, name);
+        this.pathHash = parent == null ? 0 : Hashes.text(parent.pathHash, name);
     }
 
     /** Returns the value. The next {@link #setData} may overwrite the array, so a caller must copy what it keeps. */
@@ -136,6 +135,10 @@ final class Znode {
         return end == 0;
     }
 
+    AccessList access() {
+        return access;
+    }
+
     int childCount() {
         return children == null ? 0 : children.count;
     }
@@ -175,11 +178,6 @@ final class Znode {
                 kind, path.length(), path.length() - path.lastIndexOf('/') - 1, data == null ? 0 : data.length, access);
     }
 
-    /** Returns a value as nodes keep it. */
-    static byte @Nullable [] data(@Nullable Bytes value) {
-        return value == null ? null : value.toByteArray();
-    }
-
     /**
      * Returns the estimated heap of a node. The path length counts for a node that a session owns. It also counts if it
      * is long, because a snapshot repeats the whole path for each node.
@@ -202,6 +200,11 @@ final class Znode {
         }
     }
 
+    /** Returns the version after an update. It is never −1, which stands for any version in a request. */
+    static int nextVersion(int version) {
+        return version == -2 ? 0 : version + 1;
+    }
+
     boolean isEphemeral() {
         return kind == NodeKind.EPHEMERAL;
     }
@@ -214,6 +217,11 @@ final class Znode {
     /** Returns whether this is a container that never had a child. */
     boolean isUnusedContainer() {
         return kind == NodeKind.CONTAINER && (children == null || (children.count == 0 && children.cversion == 0));
+    }
+
+    /** Returns whether this is a TTL node without children that has been unmodified for longer than its time to live. */
+    boolean hasOutlived(long nowMillis) {
+        return kind == NodeKind.TTL && childCount() == 0 && nowMillis - mtime > owner;
     }
 
     Stat stat() {

@@ -135,7 +135,7 @@ final class ZnodeTree {
         bytes += node.dataLength();
         node.mzxid = index;
         node.mtime = timeMillis;
-        node.version = PendingNode.nextVersion(node.version);
+        node.version = Znode.nextVersion(node.version);
         return node;
     }
 
@@ -145,7 +145,7 @@ final class ZnodeTree {
         beforeUpdate(node);
         bytes -= node.sizeInBytes();
         node.access = change.access();
-        node.aversion = PendingNode.nextVersion(node.aversion);
+        node.aversion = Znode.nextVersion(node.aversion);
         bytes += node.sizeInBytes();
         node.shareAccess();
         return node;

@@ -83,7 +83,7 @@ class HandshakeTest {
                 try {
                     return acceptor.accept(far.getInputStream(), far.getOutputStream(), certified, () -> {}, admission);
                 } catch (IOException e) {
-                    PendingHandshakes.close(far);
+                    far.close();
                     return e;
                 }
             });
@@ -91,7 +91,7 @@ class HandshakeTest {
             try {
                 dialed = dialer.dial(near.getInputStream(), near.getOutputStream(), target, purpose, member -> true);
             } catch (IOException e) {
-                PendingHandshakes.close(near);
+                near.close();
                 dialed = e;
             }
             return new Ends(dialed, accepted.get(30, TimeUnit.SECONDS));

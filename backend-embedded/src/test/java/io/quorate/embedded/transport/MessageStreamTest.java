@@ -151,6 +151,20 @@ class MessageStreamTest {
     }
 
     @Test
+    void receivedDataOfManyConnectionsTakesTwoFullShares() {
+        IncomingBudget budget = new IncomingBudget(600, 0);
+        budget.connectionOpened();
+        budget.connectionOpened();
+        assertThat(budget.waitingShare()).isEqualTo(600);
+
+        for (int connections = 2; connections < 60; connections++) {
+            budget.connectionOpened();
+        }
+
+        assertThat(budget.waitingShare()).isEqualTo(20);
+    }
+
+    @Test
     void emptyPartsAndChunksAreRefused() throws IOException {
         frames.write(FrameFormat.PART, new byte[0]);
         assertRefused(FrameException.Reason.MALFORMED);

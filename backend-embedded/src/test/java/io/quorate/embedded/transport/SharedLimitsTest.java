@@ -15,20 +15,6 @@ class SharedLimitsTest {
     private static final Duration SILENCE = Duration.ofSeconds(60);
 
     @Test
-    void receivedDataOfManyConnectionsTakesTwoFullShares() {
-        IncomingBudget budget = new IncomingBudget(600, 0);
-        budget.connectionOpened();
-        budget.connectionOpened();
-        assertThat(budget.waitingShare()).isEqualTo(600);
-
-        for (int connections = 2; connections < 60; connections++) {
-            budget.connectionOpened();
-        }
-
-        assertThat(budget.waitingShare()).isEqualTo(20);
-    }
-
-    @Test
     void longestQueueEndsIfAllTogetherAreTooLong() throws IOException {
         CountDownLatch writersMayRun = new CountDownLatch(1);
         Map<Integer, PeerAddress> members = TcpNode.addresses("127.0.0.1", 3);

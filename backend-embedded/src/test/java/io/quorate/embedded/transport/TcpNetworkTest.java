@@ -312,7 +312,7 @@ class TcpNetworkTest {
     }
 
     private static void halfFrame(Socket socket, Random random) throws IOException {
-        byte[] hello = FrameTest.frame(new LinkIdentity(TcpNode.CLUSTER, 2, 9, 9), Handshake.HELLO, 0, new byte[50]);
+        byte[] hello = TransportInputs.greeting(TcpNode.CLUSTER);
         socket.getOutputStream().write(hello, 0, 1 + random.nextInt(hello.length - 1));
     }
 

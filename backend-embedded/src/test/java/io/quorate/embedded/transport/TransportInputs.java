@@ -128,4 +128,9 @@ public final class TransportInputs {
         }
         return new ByteArrayInputStream(bytes.toByteArray());
     }
+
+    /** Returns a frame of the type and the length of a greeting. */
+    public static byte[] greeting(UUID cluster) {
+        return FrameTest.frame(new LinkIdentity(cluster, 2, 9, 9), Handshake.HELLO, 0, new byte[50]);
+    }
 }

@@ -89,8 +89,8 @@ final class BatchTest {
 
     @Test
     void versionNeverBecomesTheOneThatStandsForAny() {
-        assertThat(PendingNode.nextVersion(Integer.MAX_VALUE)).isEqualTo(Integer.MIN_VALUE);
-        assertThat(PendingNode.nextVersion(-2)).isZero();
+        assertThat(Znode.nextVersion(Integer.MAX_VALUE)).isEqualTo(Integer.MIN_VALUE);
+        assertThat(Znode.nextVersion(-2)).isZero();
     }
 
     @Test

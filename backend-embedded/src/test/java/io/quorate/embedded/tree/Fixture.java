@@ -1,5 +1,6 @@
 package io.quorate.embedded.tree;
 
+import java.util.Objects;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
@@ -104,5 +105,10 @@ final class Fixture {
 
     static Commit.Builder commit() {
         return Commit.builder();
+    }
+
+    /** Sets the sequence counter of a node, without a transaction. */
+    void setSequence(String path, int sequence) {
+        Objects.requireNonNull(state.tree.find(path)).childrenForChange().sequence = sequence;
     }
 }

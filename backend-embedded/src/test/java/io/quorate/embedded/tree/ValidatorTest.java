@@ -12,7 +12,6 @@ import io.quorate.spi.Listing;
 import io.quorate.spi.TicketName;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -113,8 +112,7 @@ class ValidatorTest {
         long session = leader.open();
         leader.run(leader.enqueue(session, "/q"));
         // Two thousand million real tickets would take too long.
-        Znode queue = Objects.requireNonNull(leader.state.tree.find("/q"));
-        queue.childrenForChange().sequence = Integer.MAX_VALUE - 1;
+        leader.setSequence("/q", Integer.MAX_VALUE - 1);
         for (int i = 0; i < 10; i++) {
             leader.run(leader.enqueue(session, "/q"));
         }

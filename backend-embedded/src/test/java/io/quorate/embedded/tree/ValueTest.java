@@ -33,7 +33,7 @@ class ValueTest {
                 StateMachine fresh = stateAfter(null, value);
 
                 assertThat(updated.get(KEY).orElseThrow().value()).isEqualTo(value);
-                assertThat(new PathReader(updated).data("/a")).isEqualTo(Znode.data(value));
+                assertThat(new PathReader(updated).data("/a")).isEqualTo(NodeChange.dataOf(value));
                 assertThat(new PathReader(updated).stat("/a")).isEqualTo(new PathReader(fresh).stat("/a"));
                 assertThat(updated.totalBytes()).isEqualTo(fresh.totalBytes());
                 assertThat(updated.digest()).isEqualTo(fresh.digest());
