@@ -669,10 +669,18 @@
                   <exclude>io.quorate.config.internal</exclude>
                   <exclude>io.quorate.queue.internal</exclude>
                   <exclude>io.quorate.embedded.log</exclude>
+                  <exclude>io.quorate.embedded.log.disk</exclude>
+                  <exclude>io.quorate.embedded.log.snapshot</exclude>
                   <exclude>io.quorate.embedded.member</exclude>
                   <exclude>io.quorate.embedded.session</exclude>
                   <exclude>io.quorate.embedded.transport</exclude>
+                  <exclude>io.quorate.embedded.transport.security</exclude>
+                  <exclude>io.quorate.embedded.transport.tcp</exclude>
+                  <exclude>io.quorate.embedded.transport.wire</exclude>
                   <exclude>io.quorate.embedded.tree</exclude>
+                  <exclude>io.quorate.embedded.tree.codec</exclude>
+                  <exclude>io.quorate.embedded.tree.txn</exclude>
+                  <exclude>io.quorate.embedded.tree.validation</exclude>
                   <exclude>io.quorate.embedded.zab</exclude>
                   <exclude>io.quorate.embedded.zookeeper</exclude>
                 </excludes>

@@ -13,7 +13,7 @@ module io.quorate.backend.embedded {
     exports io.quorate.embedded;
 
     // The testing module causes faults between the parts of an ensemble.
-    exports io.quorate.embedded.log to
+    exports io.quorate.embedded.log.disk to
             io.quorate.testing;
     exports io.quorate.embedded.member to
             io.quorate.testing;
@@ -22,6 +22,8 @@ module io.quorate.backend.embedded {
     exports io.quorate.embedded.transport to
             io.quorate.testing;
     exports io.quorate.embedded.tree to
+            io.quorate.testing;
+    exports io.quorate.embedded.tree.txn to
             io.quorate.testing;
     exports io.quorate.embedded.zab to
             io.quorate.testing;

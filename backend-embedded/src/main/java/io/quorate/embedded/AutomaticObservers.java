@@ -2,7 +2,7 @@ package io.quorate.embedded;
 
 import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
-import io.quorate.embedded.transport.TcpNetwork;
+import io.quorate.embedded.transport.tcp.TcpNetwork;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.internal.EscapingLogger;

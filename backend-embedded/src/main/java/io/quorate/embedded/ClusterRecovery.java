@@ -4,7 +4,7 @@ import static io.quorate.internal.Printable.printable;
 
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Doubt;
-import io.quorate.embedded.log.StorageException;
+import io.quorate.embedded.log.disk.StorageException;
 import io.quorate.embedded.member.DirectoryDisks;
 import io.quorate.embedded.member.Survivor;
 import io.quorate.embedded.session.EmbeddedBackend;

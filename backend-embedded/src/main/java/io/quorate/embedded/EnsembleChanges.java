@@ -3,7 +3,7 @@ package io.quorate.embedded;
 import io.quorate.BackendUnavailableException;
 import io.quorate.embedded.session.ClosableEventLoop;
 import io.quorate.embedded.transport.PeerAddress;
-import io.quorate.embedded.transport.TcpNetwork;
+import io.quorate.embedded.transport.tcp.TcpNetwork;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.ZabConfig;

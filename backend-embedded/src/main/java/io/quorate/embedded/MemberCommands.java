@@ -1,6 +1,6 @@
 package io.quorate.embedded;
 
-import io.quorate.embedded.transport.TcpSettings;
+import io.quorate.embedded.transport.tcp.TcpSettings;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.spi.kit.ViewText;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import static io.quorate.embedded.Settings.MEMBER;
 import static io.quorate.embedded.Settings.PRINCIPAL;
 
 import io.quorate.Bytes;
-import io.quorate.embedded.transport.OwnerOnly;
 import io.quorate.embedded.transport.PeerAddress;
+import io.quorate.embedded.transport.security.OwnerOnly;
 import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.internal.PlainText;
 import io.quorate.spi.kit.Bounds;

@@ -6,7 +6,7 @@ import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.transport.AddressBook;
 import io.quorate.embedded.transport.BootstrapStatus;
-import io.quorate.embedded.transport.TcpNetwork;
+import io.quorate.embedded.transport.tcp.TcpNetwork;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.internal.EscapingLogger;

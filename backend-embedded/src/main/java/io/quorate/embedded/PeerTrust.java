@@ -1,11 +1,11 @@
 package io.quorate.embedded;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.embedded.transport.ClusterKey;
 import io.quorate.embedded.transport.PeerAddress;
-import io.quorate.embedded.transport.PeerSecurity;
-import io.quorate.embedded.transport.TlsFiles;
-import io.quorate.embedded.transport.TlsSecurity;
+import io.quorate.embedded.transport.security.ClusterKey;
+import io.quorate.embedded.transport.security.PeerSecurity;
+import io.quorate.embedded.transport.security.TlsFiles;
+import io.quorate.embedded.transport.security.TlsSecurity;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.internal.EscapingLogger;
 import java.io.IOException;

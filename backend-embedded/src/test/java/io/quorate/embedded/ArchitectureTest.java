@@ -31,7 +31,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "io.quorate.embedded.member.EnsembleLoop",
             "io.quorate.embedded.member.StorageThreads",
             "io.quorate.embedded.session.EventLoopThreads",
-            "io.quorate.embedded.transport.TransportThreads",
+            "io.quorate.embedded.transport.tcp.TransportThreads",
             "io.quorate.embedded.zookeeper.PortServer");
     private static final Set<String> RANDOM_SOURCES = Set.of(
             "io.quorate.embedded.EmbeddedEnsemble",
@@ -62,7 +62,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     void storageKnowsOnlyTheProtocol() {
         check(classes()
                 .that()
-                .resideInAPackage("io.quorate.embedded.log")
+                .resideInAPackage("io.quorate.embedded.log..")
                 .and()
                 .doNotHaveSimpleName("package-info")
                 // It decodes transactions for quorate log dump.
@@ -72,7 +72,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "java..",
-                        "io.quorate.embedded.log",
+                        "io.quorate.embedded.log..",
                         "io.quorate.embedded.zab",
                         "io.quorate.internal",
                         "org.slf4j",

@@ -13,7 +13,7 @@ import io.quorate.Key;
 import io.quorate.embedded.member.EnsembleLoop;
 import io.quorate.embedded.session.ClientSession;
 import io.quorate.embedded.session.Interference;
-import io.quorate.embedded.transport.RefusingThreads;
+import io.quorate.embedded.transport.tcp.RefusingThreads;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Listing;

@@ -13,7 +13,7 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
 import io.quorate.breaker.CircuitBreaker;
-import io.quorate.embedded.log.Disk;
+import io.quorate.embedded.log.disk.Disk;
 import io.quorate.embedded.member.EnsembleDisks;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.recipe.RecipeState;

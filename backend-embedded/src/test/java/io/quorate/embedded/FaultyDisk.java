@@ -1,8 +1,8 @@
 package io.quorate.embedded;
 
-import io.quorate.embedded.log.Disk;
-import io.quorate.embedded.log.DiskFile;
-import io.quorate.embedded.log.DiskFullException;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.DiskFile;
+import io.quorate.embedded.log.disk.DiskFullException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Bytes;
 import io.quorate.embedded.session.Environment;
-import io.quorate.embedded.transport.TcpNetwork;
+import io.quorate.embedded.transport.tcp.TcpNetwork;
 import io.quorate.spi.BackendView;
 import io.quorate.support.FreePorts;
 import java.io.IOException;

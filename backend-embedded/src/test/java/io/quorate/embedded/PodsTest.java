@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Doubt;
-import io.quorate.embedded.transport.PeerCertificate;
+import io.quorate.embedded.transport.security.PeerCertificate;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Role;
 import io.quorate.support.CertificateAuthority;

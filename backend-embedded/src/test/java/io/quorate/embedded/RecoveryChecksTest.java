@@ -9,7 +9,7 @@ import io.quorate.backup.Doubt;
 import io.quorate.embedded.member.DirectoryDisks;
 import io.quorate.embedded.member.EnsembleDirectory;
 import io.quorate.embedded.member.StoredMember;
-import io.quorate.embedded.tree.NodeChange;
+import io.quorate.embedded.tree.txn.NodeChange;
 import io.quorate.spi.Generation;
 import java.io.IOException;
 import java.net.ServerSocket;

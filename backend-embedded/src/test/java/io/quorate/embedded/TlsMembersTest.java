@@ -11,7 +11,7 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.embedded.session.Environment;
 import io.quorate.embedded.transport.PeerAddress;
-import io.quorate.embedded.transport.PeerCertificate;
+import io.quorate.embedded.transport.security.PeerCertificate;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;

@@ -1,5 +1,14 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.EnsembleMismatchException;
+import io.quorate.embedded.log.disk.Identity;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.UnknownFormatException;
+import io.quorate.embedded.log.snapshot.SnapshotFileReader;
+import io.quorate.embedded.log.snapshot.SnapshotFormat;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

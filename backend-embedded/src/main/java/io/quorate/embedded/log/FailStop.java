@@ -1,5 +1,6 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.StorageFailedException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -1,5 +1,6 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.Sectors;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RecordType;
 import java.nio.ByteBuffer;

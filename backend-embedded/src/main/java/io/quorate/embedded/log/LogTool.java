@@ -1,5 +1,14 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.DirectoryContent;
+import io.quorate.embedded.log.disk.DirectoryLock;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.FileChannelDisk;
+import io.quorate.embedded.log.disk.Identity;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.StorageException;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RecordType;
 import io.quorate.embedded.zab.ZabConfig;

@@ -1,5 +1,21 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.DataDirInUseException;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.DiskFullException;
+import io.quorate.embedded.log.disk.EnsembleMismatchException;
+import io.quorate.embedded.log.disk.FileSizes;
+import io.quorate.embedded.log.disk.FreeSpace;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.StorageFailedException;
+import io.quorate.embedded.log.disk.StorageFullException;
+import io.quorate.embedded.log.disk.UnknownFormatException;
+import io.quorate.embedded.log.snapshot.SnapshotFileReader;
+import io.quorate.embedded.log.snapshot.SnapshotFileWriter;
+import io.quorate.embedded.log.snapshot.SnapshotFormat;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
+import io.quorate.embedded.log.snapshot.SnapshotStore;
 import io.quorate.embedded.zab.EpochPromise;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.internal.EscapingLogger;

@@ -1,5 +1,10 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.DiskFile;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.Sectors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,5 +1,13 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.DataDirLostException;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.Identity;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.StorageException;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
+import io.quorate.embedded.log.snapshot.SnapshotStore;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.internal.EscapingLogger;
 import java.io.Closeable;

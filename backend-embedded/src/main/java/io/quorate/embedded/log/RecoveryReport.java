@@ -1,5 +1,6 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.CorruptStorageException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

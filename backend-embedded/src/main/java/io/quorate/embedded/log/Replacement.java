@@ -1,5 +1,7 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.Names;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

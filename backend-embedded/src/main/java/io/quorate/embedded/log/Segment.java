@@ -1,5 +1,12 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.DiskFile;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.Sectors;
+import io.quorate.embedded.log.disk.StorageException;
+import io.quorate.embedded.log.disk.UnknownFormatException;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RecordType;

@@ -1,5 +1,7 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.Identity;
+import io.quorate.embedded.log.disk.Sectors;
 import io.quorate.embedded.zab.LogPoint;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,12 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.DiskFullException;
+import io.quorate.embedded.log.disk.StorageException;
+import io.quorate.embedded.log.disk.StorageFailedException;
+import io.quorate.embedded.log.disk.StorageFullException;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.quorate.embedded.log;
 
-import io.quorate.embedded.tree.MalformedDataException;
-import io.quorate.embedded.tree.NodeChange;
-import io.quorate.embedded.tree.Txn;
-import io.quorate.embedded.tree.TxnCodec;
+import io.quorate.embedded.tree.codec.TxnCodec;
+import io.quorate.embedded.tree.txn.MalformedDataException;
+import io.quorate.embedded.tree.txn.NodeChange;
+import io.quorate.embedded.tree.txn.Txn;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;

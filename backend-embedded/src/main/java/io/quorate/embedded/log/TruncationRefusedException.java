@@ -1,5 +1,7 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.StorageException;
+
 /**
  * Thrown if the log would have to remove records that a snapshot contains. Nothing was changed. No correct leader
  * requests this, so the member must halt.

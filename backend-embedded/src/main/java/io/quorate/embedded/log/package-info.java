@@ -10,6 +10,10 @@
  * acknowledge(durable);                            // never log.end()
  * }</pre>
  *
+ * <p>{@code TransactionLog} keeps the records in segments, {@code MetaStore} the promises, and {@code log.snapshot} the
+ * snapshots, all on a disk from {@code log.disk}. At a start, {@code Examination} reads the files, and {@code Recovery}
+ * completes what a crash interrupted. An operator repairs damage with {@code LogTool} and {@code Salvage}.
+ *
  * <h2>The files</h2>
  *
  * <p>A data directory is flat. All numbers are big-endian; every CRC is CRC-32C. A <em>sector</em> is 512 bytes.

@@ -1,7 +1,7 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.log.Disk;
-import io.quorate.embedded.log.FileChannelDisk;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.FileChannelDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 

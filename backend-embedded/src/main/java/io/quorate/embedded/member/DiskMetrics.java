@@ -1,6 +1,6 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.log.FileSizes;
+import io.quorate.embedded.log.disk.FileSizes;
 
 /**
  * How long a member's disk took to make records durable, since the member started.

@@ -1,7 +1,7 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.log.FreeSpace;
 import io.quorate.embedded.log.MemberStorage;
+import io.quorate.embedded.log.disk.FreeSpace;
 import io.quorate.internal.EscapingLogger;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

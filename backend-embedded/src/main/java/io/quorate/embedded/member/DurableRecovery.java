@@ -1,13 +1,13 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.log.EnsembleMismatchException;
 import io.quorate.embedded.log.MemberStorage;
 import io.quorate.embedded.log.Meta;
 import io.quorate.embedded.log.RecoveryReport;
-import io.quorate.embedded.log.SnapshotFileReader;
-import io.quorate.embedded.log.SnapshotInfo;
 import io.quorate.embedded.log.StorageConfig;
 import io.quorate.embedded.log.VotingStatus;
+import io.quorate.embedded.log.disk.EnsembleMismatchException;
+import io.quorate.embedded.log.snapshot.SnapshotFileReader;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.tree.SnapshotLoader;
 import io.quorate.embedded.tree.StateMachine;
 import io.quorate.embedded.zab.LogPoint;

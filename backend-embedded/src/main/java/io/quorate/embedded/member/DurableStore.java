@@ -2,13 +2,13 @@ package io.quorate.embedded.member;
 
 import static io.quorate.internal.Printable.printable;
 
-import io.quorate.embedded.log.DiskFullException;
-import io.quorate.embedded.log.FreeSpace;
 import io.quorate.embedded.log.MemberStorage;
-import io.quorate.embedded.log.SnapshotFileWriter;
-import io.quorate.embedded.log.SnapshotInfo;
-import io.quorate.embedded.log.StorageFullException;
 import io.quorate.embedded.log.TransactionLog;
+import io.quorate.embedded.log.disk.DiskFullException;
+import io.quorate.embedded.log.disk.FreeSpace;
+import io.quorate.embedded.log.disk.StorageFullException;
+import io.quorate.embedded.log.snapshot.SnapshotFileWriter;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.zab.EpochPromise;
 import io.quorate.embedded.zab.Event;
 import io.quorate.embedded.zab.LogPoint;

@@ -1,8 +1,8 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.log.DirectoryContent;
-import io.quorate.embedded.log.Disk;
-import io.quorate.embedded.log.EnsembleMismatchException;
+import io.quorate.embedded.log.disk.DirectoryContent;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.EnsembleMismatchException;
 import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.internal.EscapingLogger;
 import java.io.Closeable;
@@ -136,7 +136,7 @@ public final class EnsembleDirectory implements Closeable {
      * Claims the directory, unless this object has done so, and returns the id of the cluster, creating it in an empty
      * directory.
      *
-     * @throws io.quorate.embedded.log.DataDirInUseException if another process or ensemble has claimed it
+     * @throws io.quorate.embedded.log.disk.DataDirInUseException if another process or ensemble has claimed it
      * @throws EnsembleMismatchException if it describes another ensemble, or none though there are members; nothing was
      *     changed
      */

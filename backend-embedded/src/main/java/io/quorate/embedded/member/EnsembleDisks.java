@@ -1,7 +1,7 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.log.Disk;
 import io.quorate.embedded.log.LogLimits;
+import io.quorate.embedded.log.disk.Disk;
 import java.io.IOException;
 
 /** The directories of an ensemble: one of its own, and one for each member. Thread-safe. */

@@ -1,15 +1,15 @@
 package io.quorate.embedded.member;
 
 import io.quorate.embedded.transport.PeerMessage;
-import io.quorate.embedded.tree.LimitKind;
 import io.quorate.embedded.tree.Prefetcher;
-import io.quorate.embedded.tree.Request;
-import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.SessionView;
-import io.quorate.embedded.tree.Txn;
-import io.quorate.embedded.tree.TxnCodec;
-import io.quorate.embedded.tree.ValidationResult;
-import io.quorate.embedded.tree.Validator;
+import io.quorate.embedded.tree.codec.TxnCodec;
+import io.quorate.embedded.tree.txn.LimitKind;
+import io.quorate.embedded.tree.txn.Request;
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.Txn;
+import io.quorate.embedded.tree.txn.ValidationResult;
+import io.quorate.embedded.tree.validation.Validator;
 import io.quorate.embedded.zab.Event;
 import io.quorate.embedded.zab.MemberChange;
 import java.util.ArrayDeque;

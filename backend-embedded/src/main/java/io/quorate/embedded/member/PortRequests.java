@@ -1,9 +1,9 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.tree.LimitKind;
-import io.quorate.embedded.tree.Request;
-import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.SessionView;
+import io.quorate.embedded.tree.txn.LimitKind;
+import io.quorate.embedded.tree.txn.Request;
+import io.quorate.embedded.tree.txn.Result;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.quorate.embedded.member;
 
 import io.quorate.embedded.transport.PeerMessage;
-import io.quorate.embedded.tree.Request;
-import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.StateMachine;
-import io.quorate.embedded.tree.Txn;
 import io.quorate.embedded.tree.WatchRegistry;
+import io.quorate.embedded.tree.txn.Request;
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.Phase;

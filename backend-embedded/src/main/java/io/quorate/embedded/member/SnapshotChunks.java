@@ -1,7 +1,7 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.log.SnapshotFileReader;
-import io.quorate.embedded.log.SnapshotFileWriter;
+import io.quorate.embedded.log.snapshot.SnapshotFileReader;
+import io.quorate.embedded.log.snapshot.SnapshotFileWriter;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

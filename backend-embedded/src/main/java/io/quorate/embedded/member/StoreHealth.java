@@ -1,6 +1,6 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.log.FreeSpace;
+import io.quorate.embedded.log.disk.FreeSpace;
 import java.util.Optional;
 
 /**

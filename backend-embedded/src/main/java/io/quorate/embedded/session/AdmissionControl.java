@@ -2,7 +2,7 @@ package io.quorate.embedded.session;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.embedded.member.HeapBudget;
-import io.quorate.embedded.tree.TreeLimits;
+import io.quorate.embedded.tree.txn.TreeLimits;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

@@ -4,7 +4,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.QuorateException;
 import io.quorate.SessionId;
 import io.quorate.embedded.member.Member;
-import io.quorate.embedded.tree.Request;
+import io.quorate.embedded.tree.txn.Request;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;

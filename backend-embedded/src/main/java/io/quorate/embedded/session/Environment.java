@@ -3,7 +3,7 @@ package io.quorate.embedded.session;
 import io.quorate.embedded.member.MemberStore;
 import io.quorate.embedded.transport.InMemoryNetwork;
 import io.quorate.embedded.transport.Network;
-import io.quorate.embedded.tree.TreeLimits;
+import io.quorate.embedded.tree.txn.TreeLimits;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Ticker;
 import java.util.function.LongSupplier;

@@ -1,8 +1,8 @@
 package io.quorate.embedded.session;
 
-import io.quorate.embedded.tree.NodeChange;
 import io.quorate.embedded.tree.RegisteredWatch;
 import io.quorate.embedded.tree.StateMachine;
+import io.quorate.embedded.tree.txn.NodeChange;
 import io.quorate.spi.WatchBatch;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.quorate.embedded.session;
 
 import io.quorate.Entry;
 import io.quorate.Key;
-import io.quorate.embedded.tree.NodeChange;
 import io.quorate.embedded.tree.StateMachine;
+import io.quorate.embedded.tree.txn.NodeChange;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;

@@ -52,7 +52,7 @@ public final class AddressBook {
     }
 
     /** Returns the addresses of all members that may connect. */
-    Map<Integer, PeerAddress> all() {
+    public Map<Integer, PeerAddress> all() {
         return all;
     }
 
@@ -62,12 +62,12 @@ public final class AddressBook {
     }
 
     /** Returns whether a process may ask to become an observer. */
-    boolean isInvited(int member) {
+    public boolean isInvited(int member) {
         return invited.containsKey(member);
     }
 
     /** Returns the address of a member, and after it the configured one if that differs. */
-    List<PeerAddress> candidates(int member) {
+    public List<PeerAddress> candidates(int member) {
         return Stream.of(all.get(member), configured.get(member), invited.get(member))
                 .filter(Objects::nonNull)
                 .distinct()
@@ -80,7 +80,7 @@ public final class AddressBook {
     }
 
     /** Adds the members of a list, and replaces the addresses that it names. */
-    synchronized void learn(MemberList list) {
+    public synchronized void learn(MemberList list) {
         Map<Integer, PeerAddress> known = new TreeMap<>(all);
         list.members().forEach((id, entry) -> {
             if (!entry.address().isEmpty()) {
@@ -92,14 +92,14 @@ public final class AddressBook {
     }
 
     /** Lets an invited process connect, although no list has named it yet. */
-    synchronized void admit(int member) {
+    public synchronized void admit(int member) {
         Map<Integer, PeerAddress> known = new TreeMap<>(all);
         known.computeIfAbsent(member, invited::get);
         all = Map.copyOf(known);
     }
 
     /** Returns a hash of the initial members, or 0 if the log has changed them. */
-    long listHash() {
+    public long listHash() {
         long hash = 17;
         for (int member : initial) {
             hash = hash * 31 + member;
@@ -108,7 +108,7 @@ public final class AddressBook {
     }
 
     /** Returns whether another member may have the same members. Two that only know the initial ones must agree. */
-    boolean agreesWith(long otherHash) {
+    public boolean agreesWith(long otherHash) {
         long own = listHash();
         return own == otherHash || own == 0 || otherHash == 0;
     }

@@ -38,12 +38,12 @@ public final class ClusterGeneration {
         return newest.get() > current;
     }
 
-    void learn(long generation) {
+    public void learn(long generation) {
         newest.accumulateAndGet(generation, Math::max);
     }
 
     /** Returns whether a caller may join, and notes it if it claims a later generation. */
-    boolean admits(int member, long generation) {
+    public boolean admits(int member, long generation) {
         if (generation > current) {
             claimants.add(member);
         }
@@ -51,7 +51,7 @@ public final class ClusterGeneration {
     }
 
     /** Returns the callers that have claimed a later generation since the last call. This member must ask them. */
-    List<Integer> takeClaimants() {
+    public List<Integer> takeClaimants() {
         List<Integer> taken = List.copyOf(claimants);
         taken.forEach(claimants::remove);
         return taken;

@@ -64,7 +64,7 @@ public record PeerAddress(String host, int port) {
      *
      * @throws UnknownHostException with an explanation, because Java's own message only repeats the name
      */
-    List<InetAddress> resolve() throws UnknownHostException {
+    public List<InetAddress> resolve() throws UnknownHostException {
         try {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException e) {
@@ -107,7 +107,7 @@ public record PeerAddress(String host, int port) {
     }
 
     /** Returns the address if the host is one, without a lookup. */
-    Optional<InetAddress> literal() {
+    public Optional<InetAddress> literal() {
         boolean written = host.indexOf(':') >= 0 || host.chars().allMatch(c -> c == '.' || (c >= '0' && c <= '9'));
         try {
             return written ? Optional.of(resolve().get(0)) : Optional.empty();

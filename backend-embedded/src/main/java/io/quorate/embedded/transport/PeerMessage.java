@@ -1,9 +1,9 @@
 package io.quorate.embedded.transport;
 
-import io.quorate.embedded.zab.LogRecord;
-import io.quorate.embedded.tree.Request;
-import io.quorate.embedded.tree.Result;
+import io.quorate.embedded.tree.txn.Request;
+import io.quorate.embedded.tree.txn.Result;
 import io.quorate.embedded.zab.LogPoint;
+import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.Message;
@@ -35,9 +35,7 @@ public sealed interface PeerMessage {
     /** Returns the approximate heap size of the message in bytes. */
     default long weight() {
         if (this instanceof Protocol protocol) {
-            return protocol.message() instanceof Message.Propose propose
-                    ? weight(propose.records())
-                    : OVERHEAD_BYTES;
+            return protocol.message() instanceof Message.Propose propose ? weight(propose.records()) : OVERHEAD_BYTES;
         } else if (this instanceof Submit submit) {
             return submit.operation().weight();
         } else if (this instanceof Control control) {

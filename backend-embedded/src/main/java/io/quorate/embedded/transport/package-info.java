@@ -7,6 +7,9 @@
  *
  * <p>A connection delivers the messages in order and without gaps up to some point, and then reports once that it is
  * closed. Both ends give a new connection a new id, so they never confuse its messages with those of an old one.
+ *
+ * <p>{@link io.quorate.embedded.transport.InMemoryNetwork} connects the members of one process. Members in different
+ * processes use {@code transport.tcp}, which builds on {@code transport.wire} and {@code transport.security}.
  */
 @NullMarked
 package io.quorate.embedded.transport;

@@ -1,5 +1,6 @@
 package io.quorate.embedded.tree;
 
+import io.quorate.embedded.tree.txn.AccessList;
 import java.util.Optional;
 
 /**

@@ -1,8 +1,9 @@
 package io.quorate.embedded.tree;
 
-import static io.quorate.embedded.tree.Hashes.mix;
-import static io.quorate.embedded.tree.Hashes.text;
+import static io.quorate.embedded.tree.txn.Hashes.mix;
+import static io.quorate.embedded.tree.txn.Hashes.text;
 
+import io.quorate.embedded.tree.codec.AnswerCodec;
 import io.quorate.embedded.zab.Roster;
 import io.quorate.embedded.zab.ZabConfig;
 import java.lang.invoke.MethodHandles;

@@ -2,6 +2,8 @@ package io.quorate.embedded.tree;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Paths;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.quorate.embedded.tree;
 
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.Paths;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,9 @@
 package io.quorate.embedded.tree;
 
 import io.quorate.Op;
+import io.quorate.embedded.tree.txn.NodeChange;
+import io.quorate.embedded.tree.txn.Request;
+import io.quorate.embedded.tree.txn.Txn;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,7 @@
 package io.quorate.embedded.tree;
 
 import io.quorate.Key;
+import io.quorate.embedded.tree.txn.NodeChange;
 import io.quorate.spi.Watch;
 import java.util.List;
 import java.util.function.ObjLongConsumer;

@@ -1,7 +1,10 @@
 package io.quorate.embedded.tree;
 
-import java.util.List;
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.Txn;
+import io.quorate.embedded.tree.txn.ValidationResult;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -12,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The answers are in two ring buffers, at the positions of their operations. A successful write stores no reference
  * there. The garbage collector would have to track it, on each member and for each session.
  */
-final class SessionRecord {
+public final class SessionRecord {
 
-    final long id;
-    final Txn.OpenSession opening;
+    public final long id;
+    public final Txn.OpenSession opening;
     final long identityHash;
     final Set<Znode> ephemerals = new LinkedHashSet<>();
 
@@ -48,24 +51,24 @@ final class SessionRecord {
         return Digest.withoutAnswers(this) + answersHash;
     }
 
-    long acknowledged() {
+    public long acknowledged() {
         return acknowledged;
     }
 
-    long lastOperation() {
+    public long lastOperation() {
         return lastOperation;
     }
 
-    int ephemeralCount() {
+    public int ephemeralCount() {
         return ephemerals.size();
     }
 
-    long ephemeralPathBytes() {
+    public long ephemeralPathBytes() {
         return ephemeralPathBytes;
     }
 
     /** Returns the paths of the nodes that this session owns. */
-    List<String> ephemeralPaths() {
+    public List<String> ephemeralPaths() {
         return ephemerals.stream().map(Znode::path).toList();
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.embedded.tree;
 
+import io.quorate.embedded.tree.txn.Result;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;

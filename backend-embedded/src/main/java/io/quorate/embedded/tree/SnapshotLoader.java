@@ -1,5 +1,14 @@
 package io.quorate.embedded.tree;
 
+import io.quorate.embedded.tree.codec.AccessListCodec;
+import io.quorate.embedded.tree.codec.AnswerCodec;
+import io.quorate.embedded.tree.codec.BinaryInput;
+import io.quorate.embedded.tree.codec.TxnCodec;
+import io.quorate.embedded.tree.txn.MalformedDataException;
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Paths;
+import io.quorate.embedded.tree.txn.TreeLimits;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.Roster;
 import io.quorate.embedded.zab.ZabConfig;

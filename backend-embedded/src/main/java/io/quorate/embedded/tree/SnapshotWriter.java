@@ -1,5 +1,9 @@
 package io.quorate.embedded.tree;
 
+import io.quorate.embedded.tree.codec.AccessListCodec;
+import io.quorate.embedded.tree.codec.AnswerCodec;
+import io.quorate.embedded.tree.codec.BinaryOutput;
+import io.quorate.embedded.tree.codec.TxnCodec;
 import io.quorate.embedded.zab.Roster;
 import io.quorate.embedded.zab.ZabConfig;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.quorate.embedded.tree;
 
+import io.quorate.embedded.tree.txn.NodeKind;
+
 /**
  * The metadata of a node, with ZooKeeper's names.
  *

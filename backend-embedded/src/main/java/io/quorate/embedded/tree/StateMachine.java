@@ -1,11 +1,17 @@
 package io.quorate.embedded.tree;
 
-import java.util.Collection;
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.SessionId;
+import io.quorate.embedded.tree.txn.Hashes;
+import io.quorate.embedded.tree.txn.NodeChange;
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Paths;
+import io.quorate.embedded.tree.txn.Request;
+import io.quorate.embedded.tree.txn.Txn;
+import io.quorate.embedded.tree.txn.ValidationResult;
 import io.quorate.embedded.zab.Roster;
 import io.quorate.spi.Listing;
 import io.quorate.spi.QueueEntry;
@@ -14,6 +20,7 @@ import io.quorate.spi.TicketName;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -380,19 +387,17 @@ public final class StateMachine {
     // ---- for the leader's validation: the state's own objects, which change with the next transaction
 
     /** Returns the node at a path, or {@code null}. */
-    @Nullable
-    Znode node(String path) {
+    public @Nullable Znode node(String path) {
         return tree.find(path);
     }
 
     /** Returns an open session, or {@code null}. */
-    @Nullable
-    SessionRecord sessionRecord(long id) {
+    public @Nullable SessionRecord sessionRecord(long id) {
         return sessions.find(id);
     }
 
     /** Returns all open sessions. */
-    Collection<SessionRecord> sessionRecords() {
+    public Collection<SessionRecord> sessionRecords() {
         return sessions.all();
     }
 

@@ -5,6 +5,8 @@ import io.quorate.Entry;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.SessionId;
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.NodeKind;
 import io.quorate.spi.Export;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.quorate.embedded.tree;
 
+import io.quorate.embedded.tree.txn.NodeChange;
+import io.quorate.embedded.tree.txn.Paths;
 import io.quorate.spi.TicketName;
 import io.quorate.spi.Watch;
 import java.util.ArrayList;

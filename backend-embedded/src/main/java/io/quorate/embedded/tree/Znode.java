@@ -1,6 +1,11 @@
 package io.quorate.embedded.tree;
 
 import io.quorate.Key;
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.Hashes;
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Paths;
+import io.quorate.embedded.tree.txn.TreeOp;
 import io.quorate.spi.QueueEntry;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It stores only its own path segment. {@link Children} has the fields that only parents need, so that a leaf takes
  * 120 bytes in addition to its name and value.
  */
-final class Znode {
+public final class Znode {
 
     /**
      * The estimated heap of a node without its name and value: the object, two array headers, and its slot in the
@@ -135,11 +140,11 @@ final class Znode {
         return end == 0;
     }
 
-    AccessList access() {
+    public AccessList access() {
         return access;
     }
 
-    int childCount() {
+    public int childCount() {
         return children == null ? 0 : children.count;
     }
 
@@ -169,11 +174,11 @@ final class Znode {
         return new String(path);
     }
 
-    int sizeInBytes() {
+    public int sizeInBytes() {
         return sizeInBytes(kind, pathLength, name.length(), dataLength(), access);
     }
 
-    static int sizeInBytes(NodeKind kind, String path, byte @Nullable [] data, AccessList access) {
+    public static int sizeInBytes(NodeKind kind, String path, byte @Nullable [] data, AccessList access) {
         return sizeInBytes(
                 kind, path.length(), path.length() - path.lastIndexOf('/') - 1, data == null ? 0 : data.length, access);
     }
@@ -201,7 +206,7 @@ final class Znode {
     }
 
     /** Returns the version after an update. It is never −1, which stands for any version in a request. */
-    static int nextVersion(int version) {
+    public static int nextVersion(int version) {
         return version == -2 ? 0 : version + 1;
     }
 
@@ -210,21 +215,23 @@ final class Znode {
     }
 
     /** Returns whether this is a container that lost its last child. */
-    boolean isSpentContainer() {
+    public boolean isSpentContainer() {
         return kind == NodeKind.CONTAINER && children != null && children.count == 0 && children.cversion != 0;
     }
 
     /** Returns whether this is a container that never had a child. */
-    boolean isUnusedContainer() {
+    public boolean isUnusedContainer() {
         return kind == NodeKind.CONTAINER && (children == null || (children.count == 0 && children.cversion == 0));
     }
 
-    /** Returns whether this is a TTL node without children that has been unmodified for longer than its time to live. */
-    boolean hasOutlived(long nowMillis) {
+    /**
+     * Returns whether this is a TTL node without children that has been unmodified for longer than its time to live.
+     */
+    public boolean hasOutlived(long nowMillis) {
         return kind == NodeKind.TTL && childCount() == 0 && nowMillis - mtime > owner;
     }
 
-    Stat stat() {
+    public Stat stat() {
         Children below = children;
         return new Stat(
                 czxid,

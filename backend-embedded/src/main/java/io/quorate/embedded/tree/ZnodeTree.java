@@ -2,6 +2,9 @@ package io.quorate.embedded.tree;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.embedded.tree.txn.NodeChange;
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Paths;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -5,7 +5,8 @@
  *
  * <p>A {@link io.quorate.embedded.tree.StateMachine} is the state at one index. It consists of a tree of nodes with
  * ZooKeeper's metadata, and of a table of sessions with their nodes and the results that their clients have not
- * acknowledged. Watches belong to a member, not to the state.
+ * acknowledged. Watches belong to a member, not to the state. Requests and transactions are in {@code tree.txn}, their
+ * encoding in {@code tree.codec}, and the leader's part in {@code tree.validation}.
  *
  * <h2>A write takes two steps</h2>
  *

@@ -1,10 +1,10 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.AccessList;
-import io.quorate.embedded.tree.AccessList.Grant;
-import io.quorate.embedded.tree.AccessList.Identity;
-import io.quorate.embedded.tree.MalformedDataException;
 import io.quorate.embedded.tree.Stat;
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.AccessList.Grant;
+import io.quorate.embedded.tree.txn.AccessList.Identity;
+import io.quorate.embedded.tree.txn.MalformedDataException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;

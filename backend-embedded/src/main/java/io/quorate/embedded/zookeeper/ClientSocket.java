@@ -1,6 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.MalformedDataException;
+import io.quorate.embedded.tree.txn.MalformedDataException;
 import io.quorate.internal.EscapingLogger;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,17 +1,17 @@
 package io.quorate.embedded.zookeeper;
 
 import io.quorate.Bytes;
-import io.quorate.embedded.tree.AccessList;
-import io.quorate.embedded.tree.AdapterNodes;
 import io.quorate.embedded.tree.ChangedNode;
-import io.quorate.embedded.tree.CreateMode;
-import io.quorate.embedded.tree.MalformedDataException;
-import io.quorate.embedded.tree.NodeChange;
-import io.quorate.embedded.tree.NodeKind;
-import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.Stat;
-import io.quorate.embedded.tree.TreeLimits;
-import io.quorate.embedded.tree.TreeOp;
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.AdapterNodes;
+import io.quorate.embedded.tree.txn.CreateMode;
+import io.quorate.embedded.tree.txn.MalformedDataException;
+import io.quorate.embedded.tree.txn.NodeChange;
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.TreeLimits;
+import io.quorate.embedded.tree.txn.TreeOp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

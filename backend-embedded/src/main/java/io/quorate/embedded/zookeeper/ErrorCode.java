@@ -1,6 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.Result;
+import io.quorate.embedded.tree.txn.Result;
 
 /** The error codes of replies. */
 final class ErrorCode {

@@ -1,6 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.AccessList;
+import io.quorate.embedded.tree.txn.AccessList;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

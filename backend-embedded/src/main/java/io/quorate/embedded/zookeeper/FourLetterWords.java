@@ -1,6 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.log.FileSizes;
+import io.quorate.embedded.log.disk.FileSizes;
 import io.quorate.embedded.member.DiskMetrics;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.tree.SessionView;

@@ -1,8 +1,8 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.AccessList;
-import io.quorate.embedded.tree.AccessList.Grant;
-import io.quorate.embedded.tree.AccessList.Identity;
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.AccessList.Grant;
+import io.quorate.embedded.tree.txn.AccessList.Identity;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.Result;
+import io.quorate.embedded.tree.txn.Result;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -2,8 +2,8 @@ package io.quorate.embedded.zookeeper;
 
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.member.Serving;
-import io.quorate.embedded.tree.NodeChange;
-import io.quorate.embedded.tree.Txn;
+import io.quorate.embedded.tree.txn.NodeChange;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.internal.EscapingLogger;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

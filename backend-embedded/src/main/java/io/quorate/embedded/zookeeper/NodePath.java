@@ -1,6 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.TreeOp;
+import io.quorate.embedded.tree.txn.TreeOp;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.AccessList;
-import io.quorate.embedded.tree.NodeKind;
 import io.quorate.embedded.tree.PathReader;
 import io.quorate.embedded.tree.Stat;
 import io.quorate.embedded.tree.StateMachine;
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.NodeKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.transport.HandshakeEviction;
+import io.quorate.embedded.transport.tcp.HandshakeEviction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

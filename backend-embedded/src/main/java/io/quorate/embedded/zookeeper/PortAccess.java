@@ -1,6 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.AccessList.Identity;
+import io.quorate.embedded.tree.txn.AccessList.Identity;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.embedded.zookeeper;
 
 import io.quorate.embedded.session.Interference;
-import io.quorate.embedded.tree.MalformedDataException;
+import io.quorate.embedded.tree.txn.MalformedDataException;
 import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.net.Inet4Address;

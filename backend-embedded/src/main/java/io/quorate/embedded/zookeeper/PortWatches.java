@@ -1,10 +1,10 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.AccessList;
 import io.quorate.embedded.tree.ChangedNode;
-import io.quorate.embedded.tree.MalformedDataException;
-import io.quorate.embedded.tree.NodeChange;
 import io.quorate.embedded.tree.Stat;
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.MalformedDataException;
+import io.quorate.embedded.tree.txn.NodeChange;
 import io.quorate.embedded.zookeeper.WatchTable.Mode;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.AccessList;
-import io.quorate.embedded.tree.MalformedDataException;
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.MalformedDataException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.AccessList;
 import io.quorate.embedded.tree.Stat;
+import io.quorate.embedded.tree.txn.AccessList;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

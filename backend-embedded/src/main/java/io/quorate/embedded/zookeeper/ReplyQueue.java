@@ -3,7 +3,7 @@ package io.quorate.embedded.zookeeper;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.embedded.member.Member;
-import io.quorate.embedded.tree.MalformedDataException;
+import io.quorate.embedded.tree.txn.MalformedDataException;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.MalformedDataException;
+import io.quorate.embedded.tree.txn.MalformedDataException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;

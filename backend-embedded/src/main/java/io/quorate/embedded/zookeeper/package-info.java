@@ -29,7 +29,7 @@
  *   <li>Replies leave in the order of the requests. A read is answered when everything before it is.
  *   <li>An event leaves before any reply that shows the change.
  *   <li>The leader hears a session only over the connection that has claimed it last, see
- *       {@link io.quorate.embedded.tree.Request.Unnumbered}. The server closes any other one.
+ *       {@link io.quorate.embedded.tree.txn.Request.Unnumbered}. The server closes any other one.
  *   <li>A member that leaves its epoch closes its connections. The clients connect again and set their watches again,
  *       so nothing else has to survive a change of leaders.
  * </ol>

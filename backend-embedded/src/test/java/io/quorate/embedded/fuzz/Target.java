@@ -3,7 +3,7 @@ package io.quorate.embedded.fuzz;
 import io.quorate.embedded.ConfigInputs;
 import io.quorate.embedded.log.LogInputs;
 import io.quorate.embedded.member.DirectoryInputs;
-import io.quorate.embedded.transport.TransportInputs;
+import io.quorate.embedded.transport.wire.TransportInputs;
 import io.quorate.embedded.tree.TreeInputs;
 import io.quorate.embedded.zookeeper.ClientInputs;
 import java.util.function.Consumer;

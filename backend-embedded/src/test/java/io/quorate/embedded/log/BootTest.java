@@ -5,6 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.embedded.log.RecoveryReport.Outcome;
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.DataDirLostException;
+import io.quorate.embedded.log.disk.DirectoryContent;
+import io.quorate.embedded.log.disk.EnsembleMismatchException;
+import io.quorate.embedded.log.disk.Identity;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.PowerCut;
+import io.quorate.embedded.log.disk.Sectors;
+import io.quorate.embedded.log.disk.SimulatedDisk;
+import io.quorate.embedded.log.disk.StorageFailedException;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.zab.LogPoint;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -1,5 +1,15 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.DiskFullException;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.PowerCut;
+import io.quorate.embedded.log.disk.SimulatedDisk;
+import io.quorate.embedded.log.disk.StorageException;
+import io.quorate.embedded.log.disk.StorageFailedException;
+import io.quorate.embedded.log.disk.StorageFullException;
+import io.quorate.embedded.log.snapshot.SnapshotFileReader;
+import io.quorate.embedded.log.snapshot.SnapshotFileWriter;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RecordType;

@@ -1,5 +1,12 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.PowerCut;
+import io.quorate.embedded.log.disk.SimulatedDisk;
+import io.quorate.embedded.log.disk.StorageFailedException;
+import io.quorate.embedded.log.snapshot.SnapshotFileWriter;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.sim.Stage;
 import io.quorate.embedded.zab.LogPoint;
 import java.io.IOException;

@@ -3,6 +3,13 @@ package io.quorate.embedded.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.DataDirInUseException;
+import io.quorate.embedded.log.disk.FileChannelDisk;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.StorageFailedException;
+import io.quorate.embedded.log.disk.UnsafeDataDirException;
+import io.quorate.embedded.log.snapshot.SnapshotFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,5 +1,8 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.snapshot.SnapshotFileWriter;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.zab.EpochPromise;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;

@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.GoldenFile;
+import io.quorate.embedded.log.disk.SimulatedDisk;
+import io.quorate.embedded.log.snapshot.SnapshotFileReader;
+import io.quorate.embedded.log.snapshot.SnapshotFileWriter;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.zab.EpochPromise;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;

@@ -1,5 +1,13 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.Identity;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.Sectors;
+import io.quorate.embedded.log.disk.SimulatedDisk;
+import io.quorate.embedded.log.disk.StorageException;
+import io.quorate.embedded.log.disk.UnknownFormatException;
+import io.quorate.embedded.log.snapshot.SnapshotFileReader;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.ZabConfig;
 import java.io.IOException;

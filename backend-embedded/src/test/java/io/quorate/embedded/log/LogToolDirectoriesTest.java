@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.log.LogTool.Outcome;
 import io.quorate.embedded.log.LogTool.Verb;
+import io.quorate.embedded.log.disk.Names;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.log.LogTool.Outcome;
 import io.quorate.embedded.log.LogTool.Verb;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.Sectors;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,9 @@ package io.quorate.embedded.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.log.RecoveryReport.Outcome;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.Sectors;
+import io.quorate.embedded.log.disk.SimulatedDisk;
 import io.quorate.embedded.zab.LogRecord;
 import java.io.IOException;
 import java.util.List;

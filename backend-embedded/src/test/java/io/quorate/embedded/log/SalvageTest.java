@@ -3,6 +3,9 @@ package io.quorate.embedded.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.PowerCut;
+import io.quorate.embedded.log.disk.SimulatedDisk;
 import io.quorate.embedded.zab.LogPoint;
 import java.io.IOException;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.FileChannelDisk;
+import io.quorate.embedded.log.disk.Names;
 import io.quorate.embedded.zab.LogRecord;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

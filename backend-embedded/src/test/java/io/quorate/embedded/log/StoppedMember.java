@@ -1,5 +1,9 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.FileChannelDisk;
+import io.quorate.embedded.log.snapshot.SnapshotFileWriter;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.zab.EpochPromise;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;

@@ -3,6 +3,14 @@ package io.quorate.embedded.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.DiskFullException;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.SimulatedDisk;
+import io.quorate.embedded.log.disk.StorageFailedException;
+import io.quorate.embedded.log.disk.StorageFullException;
+import io.quorate.embedded.log.snapshot.SnapshotFileWriter;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.zab.EpochPromise;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;

@@ -3,6 +3,10 @@ package io.quorate.embedded.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.Sectors;
+import io.quorate.embedded.log.disk.SimulatedDisk;
+import io.quorate.embedded.log.disk.UnknownFormatException;
 import io.quorate.embedded.zab.ZabConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.log.Disk;
-import io.quorate.embedded.log.EnsembleMismatchException;
-import io.quorate.embedded.log.SimulatedDisk;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.EnsembleMismatchException;
+import io.quorate.embedded.log.disk.SimulatedDisk;
 import java.io.IOException;
 import java.util.UUID;
 

@@ -2,7 +2,7 @@ package io.quorate.embedded.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.log.FileSizes;
+import io.quorate.embedded.log.disk.FileSizes;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

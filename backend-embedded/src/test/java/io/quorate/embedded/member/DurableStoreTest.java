@@ -3,11 +3,11 @@ package io.quorate.embedded.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.embedded.log.CorruptStorageException;
-import io.quorate.embedded.log.Disk;
 import io.quorate.embedded.log.LogLimits;
 import io.quorate.embedded.log.MemberStorage;
-import io.quorate.embedded.log.SimulatedDisk;
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.SimulatedDisk;
 import io.quorate.embedded.zab.EpochPromise;
 import io.quorate.embedded.zab.Event;
 import io.quorate.embedded.zab.LogPoint;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Bytes;
-import io.quorate.embedded.log.CorruptStorageException;
-import io.quorate.embedded.log.SnapshotFileWriter;
-import io.quorate.embedded.log.SnapshotInfo;
 import io.quorate.embedded.log.StoppedMember;
-import io.quorate.embedded.log.UnknownFormatException;
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.UnknownFormatException;
+import io.quorate.embedded.log.snapshot.SnapshotFileWriter;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.MemberList;

@@ -2,7 +2,7 @@ package io.quorate.embedded.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.log.SimulatedDisk;
+import io.quorate.embedded.log.disk.SimulatedDisk;
 import io.quorate.embedded.zab.ZabConfig;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.transport.PeerMessage;
 import io.quorate.embedded.transport.Transport;
-import io.quorate.embedded.tree.Request;
-import io.quorate.embedded.tree.Txn;
+import io.quorate.embedded.tree.txn.Request;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.support.Full;
 import java.util.ArrayList;

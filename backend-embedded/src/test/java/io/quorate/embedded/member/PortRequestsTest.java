@@ -2,7 +2,7 @@ package io.quorate.embedded.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.tree.Request;
+import io.quorate.embedded.tree.txn.Request;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,8 +2,8 @@ package io.quorate.embedded.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.tree.Txn;
-import io.quorate.embedded.tree.TxnCodec;
+import io.quorate.embedded.tree.codec.TxnCodec;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.ProposedRecords;

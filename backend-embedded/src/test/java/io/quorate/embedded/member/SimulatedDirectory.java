@@ -1,7 +1,7 @@
 package io.quorate.embedded.member;
 
 import io.quorate.embedded.log.LogLimits;
-import io.quorate.embedded.log.SimulatedDisk;
+import io.quorate.embedded.log.disk.SimulatedDisk;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;

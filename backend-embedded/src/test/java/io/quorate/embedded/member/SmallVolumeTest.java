@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
-import io.quorate.embedded.log.SimulatedDisk;
+import io.quorate.embedded.log.disk.SimulatedDisk;
 import io.quorate.support.Gate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,13 +2,13 @@ package io.quorate.embedded.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.tree.NodeChange;
-import io.quorate.embedded.tree.NodeKind;
-import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.SnapshotWriter;
 import io.quorate.embedded.tree.StateMachine;
-import io.quorate.embedded.tree.Txn;
-import io.quorate.embedded.tree.TxnCodec;
+import io.quorate.embedded.tree.codec.TxnCodec;
+import io.quorate.embedded.tree.txn.NodeChange;
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.embedded.zab.Event;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;

@@ -1,9 +1,9 @@
 package io.quorate.embedded.member;
 
 import io.quorate.embedded.log.DiskCoincidence;
-import io.quorate.embedded.log.PowerCut;
 import io.quorate.embedded.log.RecoveryReport;
-import io.quorate.embedded.log.SimulatedDisk;
+import io.quorate.embedded.log.disk.PowerCut;
+import io.quorate.embedded.log.disk.SimulatedDisk;
 import io.quorate.embedded.zab.EpochPromise;
 import io.quorate.embedded.zab.Event;
 import io.quorate.embedded.zab.LogPoint;

@@ -1,12 +1,12 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.log.Disk;
 import io.quorate.embedded.log.DiskCoincidence;
 import io.quorate.embedded.log.LogLimits;
 import io.quorate.embedded.log.MemberStorage;
-import io.quorate.embedded.log.PowerCut;
-import io.quorate.embedded.log.SimulatedDisk;
-import io.quorate.embedded.log.SnapshotInfo;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.PowerCut;
+import io.quorate.embedded.log.disk.SimulatedDisk;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.tree.StateMachine;
 import io.quorate.embedded.zab.DurableState;
 import io.quorate.embedded.zab.EpochPromise;

@@ -2,11 +2,11 @@ package io.quorate.embedded.member;
 
 import io.quorate.Bytes;
 import io.quorate.embedded.log.MemberStorage;
-import io.quorate.embedded.tree.NodeChange;
-import io.quorate.embedded.tree.NodeKind;
-import io.quorate.embedded.tree.Result;
-import io.quorate.embedded.tree.Txn;
-import io.quorate.embedded.tree.TxnCodec;
+import io.quorate.embedded.tree.codec.TxnCodec;
+import io.quorate.embedded.tree.txn.NodeChange;
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.embedded.zab.EpochPromise;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.tree.TreeLimits;
+import io.quorate.embedded.tree.txn.TreeLimits;
 import io.quorate.embedded.zab.ZabConfig;
 import java.util.List;
 import org.slf4j.LoggerFactory;

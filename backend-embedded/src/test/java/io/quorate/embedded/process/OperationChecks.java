@@ -5,7 +5,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.embedded.process.ClientOperation.Outcome;
 import io.quorate.embedded.sim.Oracle;
-import io.quorate.embedded.tree.Txn;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.linearizability.testing.CheckReport;
 import io.quorate.linearizability.testing.LinearizabilityChecker;
 import io.quorate.linearizability.testing.Operation;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.log.SimulatedDisk;
+import io.quorate.embedded.log.disk.SimulatedDisk;
 import io.quorate.embedded.member.RecordedImage;
 import io.quorate.embedded.member.RuntimeFlaw;
 import io.quorate.embedded.member.SteppedStore;

@@ -2,7 +2,7 @@ package io.quorate.embedded.sim;
 
 import io.quorate.embedded.log.DiskCoincidence;
 import io.quorate.embedded.log.RecoveryReport;
-import io.quorate.embedded.log.SimulatedDisk;
+import io.quorate.embedded.log.disk.SimulatedDisk;
 import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.member.MemberSettings;

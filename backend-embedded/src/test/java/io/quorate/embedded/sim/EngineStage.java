@@ -6,7 +6,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.tree.SessionView;
-import io.quorate.embedded.tree.TreeLimits;
+import io.quorate.embedded.tree.txn.TreeLimits;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;

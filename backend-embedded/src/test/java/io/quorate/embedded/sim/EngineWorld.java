@@ -1,9 +1,9 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.log.Disk;
 import io.quorate.embedded.log.LogLimits;
 import io.quorate.embedded.log.RecoveryReport;
-import io.quorate.embedded.log.SimulatedDisk;
+import io.quorate.embedded.log.disk.Disk;
+import io.quorate.embedded.log.disk.SimulatedDisk;
 import io.quorate.embedded.member.EnsembleDirectory;
 import io.quorate.embedded.member.EnsembleDisks;
 import io.quorate.embedded.member.HeapBudget;
@@ -11,8 +11,8 @@ import io.quorate.embedded.member.Member;
 import io.quorate.embedded.member.MemberSettings;
 import io.quorate.embedded.member.RuntimeFlaw;
 import io.quorate.embedded.transport.PeerMessage;
-import io.quorate.embedded.tree.TreeLimits;
-import io.quorate.embedded.tree.Txn;
+import io.quorate.embedded.tree.txn.TreeLimits;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.Message;

@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.member.RuntimeFlaw;
-import io.quorate.embedded.tree.AccessList;
-import io.quorate.embedded.tree.CreateMode;
-import io.quorate.embedded.tree.Request;
-import io.quorate.embedded.tree.Result;
-import io.quorate.embedded.tree.TreeOp;
-import io.quorate.embedded.tree.Txn;
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.CreateMode;
+import io.quorate.embedded.tree.txn.Request;
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.TreeOp;
+import io.quorate.embedded.tree.txn.Txn;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

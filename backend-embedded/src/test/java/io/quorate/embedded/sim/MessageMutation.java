@@ -2,7 +2,7 @@ package io.quorate.embedded.sim;
 
 import io.quorate.embedded.member.RuntimeFlaw;
 import io.quorate.embedded.transport.PeerMessage;
-import io.quorate.embedded.tree.Request;
+import io.quorate.embedded.tree.txn.Request;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

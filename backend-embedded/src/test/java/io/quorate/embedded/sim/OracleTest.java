@@ -2,11 +2,11 @@ package io.quorate.embedded.sim;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.embedded.tree.NodeChange;
-import io.quorate.embedded.tree.NodeKind;
-import io.quorate.embedded.tree.Result;
-import io.quorate.embedded.tree.Txn;
-import io.quorate.embedded.tree.TxnCodec;
+import io.quorate.embedded.tree.codec.TxnCodec;
+import io.quorate.embedded.tree.txn.NodeChange;
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RecordType;
 import java.util.List;

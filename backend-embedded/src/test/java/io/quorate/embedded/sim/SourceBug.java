@@ -195,7 +195,10 @@ enum SourceBug {
             "return newestIndex();"),
     /** A snapshot gets its name before its content is durable. */
     SNAPSHOT_IS_NOT_FORCED(
-            Check.SCENARIOS, "log/SnapshotFileWriter.java", "file.force(true); file.close();", "file.close();"),
+            Check.SCENARIOS,
+            "log/snapshot/SnapshotFileWriter.java",
+            "file.force(true); file.close();",
+            "file.close();"),
     /** An interrupted installation looks like damage. */
     INSTALLATION_IS_NOT_ANNOUNCED(
             Check.SCENARIOS, Source.STORAGE, "write(meta().withLog(meta().mark(), installation));", ""),
@@ -272,11 +275,15 @@ enum SourceBug {
     /** A client may delete the children of a node that it may not change. */
     DELETION_NEEDS_NO_PERMISSION(
             Check.HISTORIES,
-            "tree/BatchDraft.java",
+            "tree/validation/BatchDraft.java",
             "!guard.access.allows(client, permission)",
             "permission != AccessList.DELETE && !guard.access.allows(client, permission)"),
     /** A session may own so many paths that no transaction can close it. */
-    PATHS_UNBOUNDED(Check.HISTORIES, "tree/Draft.java", "if (bytes > limits.ephemeralPathBytes()) {", "if (false) {"),
+    PATHS_UNBOUNDED(
+            Check.HISTORIES,
+            "tree/validation/Draft.java",
+            "if (bytes > limits.ephemeralPathBytes()) {",
+            "if (false) {"),
     /** The digest does not cover the index of the last change of a node's children. */
     DIGEST_MISSES_A_FIELD(Check.DIGEST, "tree/Digest.java", "+ node.pzxid * K3", ""),
     /** Changes below a watched key are not reported. */
@@ -355,12 +362,12 @@ enum SourceBug {
         static final String INDEX = "log/SparseIndex.java";
         static final String SEGMENT = "log/Segment.java";
         static final String LOG = "log/TransactionLog.java";
-        static final String SNAPSHOTS = "log/SnapshotStore.java";
+        static final String SNAPSHOTS = "log/snapshot/SnapshotStore.java";
         static final String QUEUE = "member/DurableStore.java";
         static final String LEADER = "zab/Leading.java";
         static final String STORAGE = "log/MemberStorage.java";
         static final String EXAMINATION = "log/Examination.java";
-        static final String VALIDATOR = "tree/Validator.java";
+        static final String VALIDATOR = "tree/validation/Validator.java";
         static final String TREE = "tree/ZnodeTree.java";
     }
 

@@ -2,6 +2,10 @@ package io.quorate.embedded.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.Txn;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Bytes;
 import io.quorate.embedded.GoldenFile;
+import io.quorate.embedded.tree.codec.TxnCodec;
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.CreateMode;
+import io.quorate.embedded.tree.txn.Request;
+import io.quorate.embedded.tree.txn.TreeOp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

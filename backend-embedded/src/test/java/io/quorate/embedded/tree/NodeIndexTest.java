@@ -2,6 +2,8 @@ package io.quorate.embedded.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Paths;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

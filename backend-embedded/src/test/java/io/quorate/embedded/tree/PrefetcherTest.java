@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
+import io.quorate.embedded.tree.txn.Request;
+import io.quorate.embedded.tree.txn.Txn;
 import org.junit.jupiter.api.Test;
 
 /** The prefetcher sees requests before the leader has judged them, so it must accept all of them. */

@@ -26,7 +26,13 @@ class PurityTest {
         noClasses()
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("java.io..", "java.net..", "java.nio.channels..", "java.nio.file..", "java.util.concurrent..", "org.slf4j..")
+                .resideInAnyPackage(
+                        "java.io..",
+                        "java.net..",
+                        "java.nio.channels..",
+                        "java.nio.file..",
+                        "java.util.concurrent..",
+                        "org.slf4j..")
                 .orShould()
                 .dependOnClassesThat()
                 .haveNameMatching("java\\.lang\\.Thread.*|java\\.util\\.Random|java\\.security\\.SecureRandom"
@@ -52,7 +58,9 @@ class PurityTest {
                                 "io.quorate.embedded",
                                 "io.quorate.embedded.zab..",
                                 "io.quorate.embedded.log..",
-                                "io.quorate.embedded.member..", "io.quorate.embedded.session..", "io.quorate.embedded.transport..")
+                                "io.quorate.embedded.member..",
+                                "io.quorate.embedded.session..",
+                                "io.quorate.embedded.transport..")
                         .and(not(type(Roster.class)))
                         .and(not(type(MemberList.class))))
                 .check(classes);

@@ -2,6 +2,9 @@ package io.quorate.embedded.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.Txn;
+import io.quorate.embedded.tree.txn.ValidationResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

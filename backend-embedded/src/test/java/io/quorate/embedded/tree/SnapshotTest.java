@@ -7,6 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
+import io.quorate.embedded.tree.codec.AnswerCodec;
+import io.quorate.embedded.tree.codec.BinaryOutput;
+import io.quorate.embedded.tree.codec.TxnCodec;
+import io.quorate.embedded.tree.txn.CreateMode;
+import io.quorate.embedded.tree.txn.MalformedDataException;
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.TreeLimits;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.Roster;
 import io.quorate.embedded.zab.ZabConfig;
@@ -23,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
  * A snapshot contains the state at exactly one index, even if the state changes meanwhile. The loader refuses anything
  * else.
  */
-class SnapshotTest {
+public class SnapshotTest {
 
     /** A loop up to the largest number would never end. */
     @Test
@@ -172,7 +180,7 @@ class SnapshotTest {
         return member;
     }
 
-    static List<byte[]> write(StateMachine state, int bytes) {
+    public static List<byte[]> write(StateMachine state, int bytes) {
         List<byte[]> chunks = new ArrayList<>();
         SnapshotWriter writer = state.beginSnapshot();
         while (!writer.isEnded()) {
@@ -188,7 +196,7 @@ class SnapshotTest {
         return Arrays.copyOf(whole.array(), whole.position());
     }
 
-    static StateMachine load(List<byte[]> chunks) {
+    public static StateMachine load(List<byte[]> chunks) {
         SnapshotLoader loader = new SnapshotLoader();
         chunks.forEach(chunk -> loader.accept(ByteBuffer.wrap(chunk)));
         return loader.finish();

@@ -1,5 +1,14 @@
 package io.quorate.embedded.tree;
 
+import io.quorate.embedded.tree.codec.AnswerCodec;
+import io.quorate.embedded.tree.codec.BinaryInput;
+import io.quorate.embedded.tree.codec.BinaryOutput;
+import io.quorate.embedded.tree.codec.RequestCodec;
+import io.quorate.embedded.tree.codec.TxnCodec;
+import io.quorate.embedded.tree.txn.MalformedDataException;
+import io.quorate.embedded.tree.txn.Request;
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.Txn;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

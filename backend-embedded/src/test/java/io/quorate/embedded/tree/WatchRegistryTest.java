@@ -3,6 +3,7 @@ package io.quorate.embedded.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Key;
+import io.quorate.embedded.tree.txn.NodeChange;
 import io.quorate.spi.Watch;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -3,7 +3,7 @@ package io.quorate.embedded.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.embedded.tree.MalformedDataException;
+import io.quorate.embedded.tree.txn.MalformedDataException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.BinaryInput;
-import io.quorate.embedded.tree.BinaryOutput;
-import io.quorate.embedded.tree.MalformedDataException;
-import io.quorate.embedded.tree.Request;
-import io.quorate.embedded.tree.RequestCodec;
+import io.quorate.embedded.tree.codec.BinaryInput;
+import io.quorate.embedded.tree.codec.BinaryOutput;
+import io.quorate.embedded.tree.codec.RequestCodec;
+import io.quorate.embedded.tree.txn.MalformedDataException;
+import io.quorate.embedded.tree.txn.Request;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.embedded.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.tree.TreeLimits;
+import io.quorate.embedded.tree.txn.TreeLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package io.quorate.embedded.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.tree.AccessList;
 import io.quorate.embedded.tree.ChangedNode;
-import io.quorate.embedded.tree.NodeChange;
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.NodeChange;
 import io.quorate.support.Gate;
 import java.io.IOException;
 import java.net.InetAddress;

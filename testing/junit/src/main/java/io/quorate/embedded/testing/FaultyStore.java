@@ -1,6 +1,6 @@
 package io.quorate.embedded.testing;
 
-import io.quorate.embedded.log.FreeSpace;
+import io.quorate.embedded.log.disk.FreeSpace;
 import io.quorate.embedded.member.MemberStore;
 import io.quorate.embedded.member.StoreHealth;
 import io.quorate.embedded.zab.EpochPromise;

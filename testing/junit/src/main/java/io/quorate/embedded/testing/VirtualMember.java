@@ -5,7 +5,7 @@ import io.quorate.embedded.member.Member;
 import io.quorate.embedded.member.MemberSettings;
 import io.quorate.embedded.member.MemberSlot;
 import io.quorate.embedded.transport.Driving;
-import io.quorate.embedded.tree.TreeLimits;
+import io.quorate.embedded.tree.txn.TreeLimits;
 import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.BackendView;

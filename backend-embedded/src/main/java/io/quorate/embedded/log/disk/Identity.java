@@ -1,0 +1,22 @@
+package io.quorate.embedded.log.disk;
+
+import java.nio.ByteBuffer;
+import java.util.UUID;
+
+/**
+ * The owner of some files.
+ *
+ * @param incarnation the number of the member's disk. It gets a larger number, as far as the clock allows, whenever its
+ *     content was lost or replaced.
+ */
+public record Identity(UUID clusterId, long nodeId, long incarnation) {
+
+    public static Identity readFrom(ByteBuffer in) {
+        return new Identity(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong());
+    }
+
+    public void writeTo(ByteBuffer out) {
+        out.putLong(clusterId.getMostSignificantBits()).putLong(clusterId.getLeastSignificantBits());
+        out.putLong(nodeId).putLong(incarnation);
+    }
+}

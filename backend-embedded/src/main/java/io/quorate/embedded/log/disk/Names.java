@@ -1,0 +1,77 @@
+package io.quorate.embedded.log.disk;
+
+import java.util.List;
+import java.util.Locale;
+
+/** The names of the files in a data directory. */
+public final class Names {
+    /** Locked against other processes. */
+    static final String LOCK = "lock";
+    /** Locked against other users in the same process. */
+    static final String JVM_LOCK = "lock-jvm";
+
+    public static final String META_A = "meta-a";
+    public static final String META_B = "meta-b";
+    public static final String TMP = ".tmp";
+    /** The prefix of files that a replacement has prepared. */
+    public static final String STAGED = "new-";
+    /** The prefix of files that a member has set aside and never reads again. */
+    public static final String ASIDE = "aside-";
+
+    /** Marks files as unusable although each of them is intact. Contains the reason. */
+    public static final String INVALIDATED = "invalidated";
+
+    public static final String MOVING_ASIDE = "replacement-moving-aside";
+    public static final String MOVING_IN = "replacement-moving-in";
+
+    private static final String SEGMENT = "seg-";
+    private static final String SNAPSHOT = "snap-";
+    /** Excludes names without a possible index, which no member has written. */
+    private static final String INDEX = "[0-7][0-9a-f]{15}";
+
+    private Names() {}
+
+    public static String segment(long firstIndex) {
+        return SEGMENT + String.format(Locale.ROOT, "%016x", firstIndex);
+    }
+
+    public static String snapshot(long lastIndex) {
+        return SNAPSHOT + String.format(Locale.ROOT, "%016x", lastIndex);
+    }
+
+    public static boolean isSegment(String name) {
+        return name.matches(SEGMENT + INDEX);
+    }
+
+    public static boolean isSnapshot(String name) {
+        return name.matches(SNAPSHOT + INDEX);
+    }
+
+    /** Returns whether a member reads the file at its start. */
+    public static boolean isLive(String name) {
+        return isSegment(name)
+                || isSnapshot(name)
+                || name.equals(META_A)
+                || name.equals(META_B)
+                || name.equals(INVALIDATED);
+    }
+
+    /** Returns whether this file proves that a member has used the directory. */
+    static boolean isOfMember(String name) {
+        return isLive(name) || name.equals(MOVING_ASIDE) || name.equals(MOVING_IN);
+    }
+
+    public static long indexIn(String name) {
+        return Long.parseLong(name.substring(name.indexOf('-') + 1), 16);
+    }
+
+    /** Returns an unused name for a file that is set aside. */
+    public static String aside(String name, long incarnation, List<String> taken) {
+        String base = ASIDE + incarnation + "-" + name;
+        String candidate = base;
+        for (int i = 1; taken.contains(candidate); i++) {
+            candidate = base + "." + i;
+        }
+        return candidate;
+    }
+}

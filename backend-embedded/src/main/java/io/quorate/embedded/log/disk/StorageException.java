@@ -1,0 +1,14 @@
+package io.quorate.embedded.log.disk;
+
+import static io.quorate.internal.Printable.printable;
+
+import org.jspecify.annotations.Nullable;
+
+/** A failure of the storage. Each subclass says what it means for the caller. */
+public abstract class StorageException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    public StorageException(String message, @Nullable Throwable cause) {
+        super(printable(message), cause);
+    }
+}

@@ -1,0 +1,12 @@
+package io.quorate.embedded.log.disk;
+
+import org.jspecify.annotations.Nullable;
+
+/** Thrown if there is no space for a write. Nothing was written, and the storage remains usable. */
+public final class StorageFullException extends StorageException {
+    private static final long serialVersionUID = 1L;
+
+    public StorageFullException(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+}

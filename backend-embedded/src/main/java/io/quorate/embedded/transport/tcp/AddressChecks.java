@@ -1,0 +1,208 @@
+package io.quorate.embedded.transport.tcp;
+
+import io.quorate.embedded.transport.AddressBook;
+import io.quorate.embedded.transport.BootstrapStatus;
+import io.quorate.embedded.transport.PeerAddress;
+import io.quorate.embedded.transport.security.PeerCertificate;
+import io.quorate.embedded.transport.security.PeerSecurity;
+import io.quorate.embedded.transport.wire.RefusedException;
+import io.quorate.internal.EscapingLogger;
+import java.io.IOException;
+import java.security.PublicKey;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+
+/** Checks which process answers at the address of a member. Thread-safe. The checks block for a few seconds at most. */
+final class AddressChecks {
+
+    private static final Logger log = EscapingLogger.of(TcpNetwork.class);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** The last check of a recorded address, and how many in a row have failed. */
+    private record Checked(PeerAddress address, int failures, String reason) {
+
+        /** A single check also fails if the member stops at that moment. */
+        boolean isWrong() {
+            return failures > 1;
+        }
+    }
+
+    private final TcpSettings settings;
+    private final TcpNetwork network;
+    private final Map<Integer, PublicKey> confirmedKeys = new ConcurrentHashMap<>();
+    private final Map<Integer, Checked> checked = new ConcurrentSkipListMap<>();
+
+    AddressChecks(TcpSettings settings, TcpNetwork network) {
+        this.settings = settings;
+        this.network = network;
+    }
+
+    // ---- certificates
+
+    /**
+     * Returns why a caller is not the member whose identity its certificate has. If that identity is a host name, the
+     * caller must have the same key as the process that listens at the member's address.
+     */
+    Optional<String> checkCaller(int member, PeerSecurity.Secured caller) {
+        PeerCertificate shown = caller.certificate();
+        if (shown == null
+                || settings.security().isConclusive(shown, member)
+                || shown.key().equals(confirmedKeys.get(member))) {
+            return Optional.empty();
+        }
+        String prefix = "the certificate \"" + shown.subject() + "\" has the host name of member " + member + ", but ";
+        try {
+            PeerCertificate served = network.dialer.probe(member).certificate();
+            if (served == null || !served.key().equals(shown.key())) {
+                return Optional.of(prefix + "that member uses another certificate");
+            }
+            confirmedKeys.put(member, shown.key());
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(prefix + "that member does not confirm it at "
+                    + settings.members().candidates(member) + ": " + e.getMessage());
+        }
+    }
+
+    // ---- a recovered observer
+
+    /**
+     * Lets a process beyond the voters connect if no voter has data. An operator may have recovered its directory, and
+     * then only its log says that it is a member.
+     */
+    void admitIfOnlySource(int sender) {
+        AddressBook members = settings.members();
+        if (members.isInvited(sender)
+                && settings.bootstrapStatus().get() == BootstrapStatus.UNKNOWN
+                && members.all().keySet().stream()
+                        .filter(id -> id != settings.member() && !members.isInvited(id))
+                        .allMatch(this::isWithoutData)) {
+            members.admit(sender);
+        }
+    }
+
+    private boolean isWithoutData(int member) {
+        try {
+            return network.dialer.probe(member).bootstrapStatus() == BootstrapStatus.UNKNOWN;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    // ---- a new address
+
+    /**
+     * Returns why the ensemble must not record an address and an identity for a member. Any address suits a stopped
+     * member.
+     */
+    Optional<String> checkAddress(int member, PeerAddress address, String identity) {
+        String wanted = address + (identity.isEmpty() ? "" : " with the identity " + identity);
+        try {
+            network.dialer.probe(member, address, identity);
+            return Optional.empty();
+        } catch (RefusedException e) {
+            if (e.member() != member) {
+                return Optional.of("member " + e.member() + " answers at " + address + ", and not member " + member
+                        + ": correct the address");
+            }
+            // A member that is not added yet may not know this one.
+            return e.isAboutTheList()
+                    ? Optional.empty()
+                    : Optional.of("member " + member + " cannot be used at " + wanted + ": " + e.getMessage());
+        } catch (IOException e) {
+            return runs(member, address)
+                    ? Optional.of("member " + member + " runs, but does not answer at " + wanted + " (" + e.getMessage()
+                            + "): correct the address. To move the member, stop it first")
+                    : Optional.empty();
+        }
+    }
+
+    private boolean runs(int member, PeerAddress tried) {
+        if (member == settings.member()) {
+            return true;
+        }
+        for (PeerAddress address : settings.members().candidates(member)) {
+            if (!address.equals(tried) && failureAt(member, address).isEmpty()) {
+                return true;
+            }
+        }
+        // The connection to a machine that is gone ends after the allowed silence.
+        long limit = settings.now() + settings.silence().toNanos() * 3 / 2;
+        while (network.isConnected(member) && settings.now() - limit < 0) {
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+        return network.isConnected(member);
+    }
+
+    private Optional<String> failureAt(int member, PeerAddress address) {
+        try {
+            network.dialer.probe(member, address, "");
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    // ---- the recorded addresses
+
+    /** Checks the unconfirmed addresses on another thread, unless one still does. */
+    void startChecks() {
+        Map<Integer, PeerAddress> unconfirmed = unconfirmed();
+        if (!unconfirmed.isEmpty() && network.threads.count("addresses") == 0) {
+            network.threads.start("addresses", () -> unconfirmed.forEach(this::check));
+        }
+    }
+
+    /** Returns the addresses in the log at which a connected member has not answered yet. */
+    private Map<Integer, PeerAddress> unconfirmed() {
+        Map<Integer, PeerAddress> found = new TreeMap<>();
+        settings.members().latest().members().forEach((member, entry) -> {
+            PeerAddress address = settings.members().all().get(member);
+            Checked last = checked.get(member);
+            boolean confirmed =
+                    last != null && last.failures() == 0 && last.address().equals(address);
+            if (address != null && !entry.address().isEmpty() && !confirmed && network.isConnected(member)) {
+                found.put(member, address);
+            }
+        });
+        return found;
+    }
+
+    /**
+     * Checks the recorded address of a member. A wrong one has no effect until a member needs it, and then it is too
+     * late.
+     */
+    private void check(int member, PeerAddress address) {
+        Checked last = checked.get(member);
+        int before = last != null && last.address().equals(address) ? last.failures() : 0;
+        Checked present = failureAt(member, address)
+                .map(reason -> new Checked(address, Math.min(before + 1, 2), reason))
+                .orElse(new Checked(address, 0, ""));
+        checked.put(member, present);
+        if (present.isWrong() && present.failures() > before) {
+            log.warn("member {} warns: {}", settings.member(), explain(member, present));
+        }
+    }
+
+    /** Returns an alert while a connected member does not answer at its recorded address. Does not block. */
+    Optional<String> alert() {
+        return checked.entrySet().stream()
+                .filter(each -> each.getValue().isWrong() && network.isConnected(each.getKey()))
+                .filter(each -> each.getValue()
+                        .address()
+                        .equals(settings.members().all().get(each.getKey())))
+                .map(each -> explain(each.getKey(), each.getValue()))
+                .reduce((first, second) -> first + "; " + second);
+    }
+
+    private static String explain(int member, Checked wrong) {
+        return "member " + member + " runs, but does not answer at its recorded address " + wrong.address() + " ("
+                + wrong.reason() + "): correct it with addMember or addObserver, or with quorate member";
+    }
+}

@@ -1,0 +1,51 @@
+package io.quorate.embedded.transport.tcp;
+
+import io.quorate.internal.EscapingLogger;
+import java.io.IOException;
+import java.util.Optional;
+import org.slf4j.Logger;
+
+/** Keeps the alert about certificates up to date. Thread-safe. */
+final class CertificateChecks {
+
+    private static final Logger log = EscapingLogger.of(TcpNetwork.class);
+
+    private final TcpSettings settings;
+    private final TcpNetwork network;
+    private volatile Optional<String> alert = Optional.empty();
+
+    CertificateChecks(TcpSettings settings, TcpNetwork network) {
+        this.settings = settings;
+        this.network = network;
+    }
+
+    Optional<String> alert() {
+        return alert;
+    }
+
+    /** Checks the certificates. Blocks for a few seconds for each member at most. */
+    void check() {
+        if (settings.security().alert().isPresent()) {
+            // A connection outlasts a renewal, so the others may already have new certificates.
+            settings.members().all().keySet().stream()
+                    .filter(network::isConnected)
+                    .forEach(this::askForCertificate);
+        }
+        Optional<String> present = settings.security().alert();
+        if (!present.equals(alert)) {
+            alert = present;
+            present.ifPresentOrElse(
+                    what -> log.warn("member {} warns: {}", settings.member(), what),
+                    () -> log.info("member {}: all certificates are valid for some time again", settings.member()));
+        }
+    }
+
+    private void askForCertificate(int member) {
+        try {
+            network.dialer.probe(member);
+        } catch (IOException e) {
+            // This member stored an expired certificate when it refused it.
+            log.debug("member {} could not ask member {}", settings.member(), member, e);
+        }
+    }
+}
