@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The attributes of a member over JMX. Thread-safe. */
+/**
+ * Shows an {@link EnsembleMember} over JMX. Each getter reads the status that the member has last published.
+ * Thread-safe.
+ */
 record MemberAttributes(
         MemberOptions config, MemberSupervisor membership, TcpNetwork network, Supplier<Optional<Duration>> backupAge)
         implements EnsembleMemberMXBean {

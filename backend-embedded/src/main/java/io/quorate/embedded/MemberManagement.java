@@ -13,7 +13,10 @@ import javax.management.ObjectName;
 import javax.management.StandardMBean;
 import org.slf4j.Logger;
 
-/** The registrations of a member at MBean servers. Guarded by the caller. */
+/**
+ * Registers an {@link EnsembleMember} at JMX servers, and unregisters it from all of them when it stops. Not
+ * thread-safe: the member calls it under its lock.
+ */
 final class MemberManagement {
 
     private static final Logger log = EscapingLogger.of(MemberManagement.class);

@@ -24,7 +24,10 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Turns the {@link Settings} of a member into its options. */
+/**
+ * Builds {@link MemberOptions} from named settings, which come from a properties file, environment variables or a
+ * framework. A refusal names the wrong setting.
+ */
 final class MemberProperties {
 
     private static final int VOTERS = 3;

@@ -18,7 +18,11 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
-/** The security that the configuration of a member asks for. Its files are read when the member starts. */
+/**
+ * Turns the security in a member's options, a shared key or certificates, into what its connections use. It refuses an
+ * address that other machines can reach without TLS, unless the options allow that. The files are read when the member
+ * starts.
+ */
 final class PeerTrust {
 
     private static final Logger log = EscapingLogger.of(EnsembleMember.class);

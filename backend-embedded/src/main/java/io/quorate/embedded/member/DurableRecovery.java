@@ -26,7 +26,13 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
-/** Opens the directory of a member and reads its data. Confined to the storage's thread. */
+/**
+ * Opens the directory of a member at its start, and reads its snapshot and log.
+ *
+ * <p>It also keeps the notes outside the log up to date, which must survive damage to the log: whether the member has
+ * taken part in a cluster, whether the members have changed, and whether it is the only voter. Confined to the
+ * storage's thread.
+ */
 class DurableRecovery {
 
     private static final long MEMBER_LIST_VERSION = 1;

@@ -12,7 +12,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The open connections of a member, with the messages that wait for {@link Transfers}. Confined to the member's thread.
+ * The open connections of a member to the other members. It passes on what arrives, and sends messages in order.
+ *
+ * <p>A snapshot or a part of the log must first be read from the disk. {@link Transfers} therefore reserves a
+ * <em>place</em> for it among the messages of a connection, and later messages wait here until that place is complete.
+ * Confined to the member's thread.
  */
 final class Links {
 

@@ -5,7 +5,10 @@ import io.quorate.embedded.zab.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The records of a log after a point, in memory. */
+/**
+ * The end of a log, in memory: the consecutive records after a <em>base</em>. Older records are dropped by moving the
+ * base. Not thread-safe.
+ */
 final class LogTail {
 
     private LogPoint base;

@@ -7,8 +7,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the parts of a member that outlast its incarnations, in the ensemble of one process. Confined to the ensemble's
- * loop.
+ * Holds what a member keeps between its runs, or <em>incarnations</em>, in one process: its id, and its directory or
+ * its disk in memory. The host starts each run through it. Confined to the ensemble's loop.
  */
 public final class MemberSlot {
 

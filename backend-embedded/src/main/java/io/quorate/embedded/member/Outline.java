@@ -11,8 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Summarizes the content of a storage for the protocol. It changes only after an operation that a power cut cannot
- * undo.
+ * What the protocol needs to know of a member's storage, without the records: the promised epoch, the last snapshot,
+ * where the log and each of its epochs begin, where it ends, and who the members are.
+ *
+ * <p>The store updates it only after an operation that a power cut cannot undo. Confined to the store's thread.
  */
 final class Outline {
 

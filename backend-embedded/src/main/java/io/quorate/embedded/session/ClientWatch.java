@@ -9,7 +9,10 @@ import io.quorate.spi.WatchListener;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
-/** The handle of a watch, with its listener. The {@link WatchGroup} decides which batches the listener gets. */
+/**
+ * A watch as its caller sees it: the handle that closes it, and the listener. The listener runs on the session's event
+ * loop. Watches of one session on the same key share a {@link WatchGroup}, which computes their batches.
+ */
 final class ClientWatch implements Watch {
 
     /** The watched key and its scope. The members know the absolute key. */

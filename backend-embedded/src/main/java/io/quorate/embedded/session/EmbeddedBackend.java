@@ -26,7 +26,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** One client of the members of this process. */
+/**
+ * The {@link Backend} for the members of this process. It opens sessions, and closes those that it has opened when it
+ * is closed. Several backends can share the same members. Thread-safe.
+ */
 public final class EmbeddedBackend implements Backend {
 
     /** The capabilities of every embedded ensemble. */

@@ -20,7 +20,12 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions of one process. The thread that drives the members also drives them. */
+/**
+ * Connects the sessions of one process to its members.
+ *
+ * <p>Callers on any thread submit commands. The ensemble's loop calls {@link #runOnce} to run them and the sessions'
+ * timers. That method then hands the results over to the event loop of each session.
+ */
 public final class FrontEnd {
 
     static final Duration RETRY_DELAY = Duration.ofMillis(5);

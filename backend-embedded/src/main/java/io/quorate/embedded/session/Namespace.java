@@ -10,7 +10,10 @@ import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Snapshot;
 import java.util.List;
 
-/** Translates between the keys that a session uses and those of the state. */
+/**
+ * The subtree to which a session is confined. It translates between the <em>relative</em> keys that the session uses
+ * and the <em>absolute</em> keys of the replicated state.
+ */
 record Namespace(Key root) {
 
     /**

@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The proof that a session lives: the time until which it is proven, and the last confirmation. Any thread may read the
- * proof; the rest is confined to the loop.
+ * Tracks until when a session is certain to live. Each renewal that a quorum confirms extends that time, counted from
+ * its sending. It also says when to renew, and when to try another member.
+ *
+ * <p>Any thread may read {@link #provenUntil}. The rest is confined to the ensemble's loop.
  */
 final class SessionProof {
 

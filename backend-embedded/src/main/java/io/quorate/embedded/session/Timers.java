@@ -12,8 +12,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tasks that executors get after a delay. A cancelled timer is dropped when it is due, or together with many others.
- * Thread-safe.
+ * The timers of all sessions of a process. It has no thread: the ensemble's loop calls {@link #run}, which hands each
+ * due task to its executor. A cancelled timer is dropped when it is due, or together with many others. Thread-safe.
  */
 public final class Timers {
 

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The keys that the listeners of a {@link WatchGroup} know after the last batch, with both revisions. Confined to the
- * ensemble's loop.
+ * Remembers which keys the listeners of a {@link WatchGroup} know, with the revisions of creation and last change. From
+ * that it computes the next batch, after a transaction or after the session has moved to another member. Confined to
+ * the ensemble's loop.
  */
 final class WatchView {
 

@@ -4,7 +4,8 @@ import io.quorate.embedded.tree.txn.AccessList;
 import java.util.Optional;
 
 /**
- * A node just behind a change, which later ones of the same transaction may have followed.
+ * A node as it was right after one change of a transaction. The ZooKeeper port needs this for its replies and watch
+ * events, because a later change of the same transaction may alter the node again.
  *
  * @param stat its metadata; empty if it was deleted
  * @param access its access list, or the last one of a deleted node

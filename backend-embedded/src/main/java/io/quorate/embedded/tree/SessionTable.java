@@ -6,7 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All sessions with their digest. */
+/**
+ * The open sessions of the replicated state, by their ids. It keeps the sum of their hashes up to date, which is a part
+ * of the state's digest, and lets a snapshot in progress save a session before it changes. Confined to the member's
+ * thread.
+ */
 final class SessionTable {
 
     private final Map<Long, SessionRecord> sessions = new LinkedHashMap<>();

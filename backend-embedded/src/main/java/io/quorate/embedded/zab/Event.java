@@ -2,7 +2,10 @@ package io.quorate.embedded.zab;
 
 import java.util.Set;
 
-/** An input of {@link ZabPeer}. */
+/**
+ * An input of the protocol: a tick, a message, a change of a connection, a request, or a result of the storage. The
+ * member collects events, and passes them to {@link ZabPeer} for one step.
+ */
 public interface Event {
 
     /** One tick of the member's clock has passed. */

@@ -1,10 +1,11 @@
 package io.quorate.embedded.zab;
 
 /**
- * A leader's knowledge of one follower.
+ * What a leader knows of one follower, which ZooKeeper calls a learner: how far it has come in joining, and what it has
+ * acknowledged.
  *
- * <p>The paper uses one set Q. In fact there are four, and each contains the next one. A learner belongs to all sets
- * that its stage has reached.
+ * <p>The ZAB paper has one set Q of followers. In fact there are four, one for each stage, and each contains the next
+ * one.
  */
 final class Learner {
 

@@ -2,7 +2,10 @@ package io.quorate.embedded.zab;
 
 import java.util.Collection;
 
-/** The members that count according to a log, and their majorities. */
+/**
+ * The voters of an ensemble, and the test whether a number of them is a majority. Observers and joining members do not
+ * count. Immutable.
+ */
 final class Quorum {
 
     /** One bit for the position of each member. */

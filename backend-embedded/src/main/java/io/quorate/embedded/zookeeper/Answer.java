@@ -1,6 +1,9 @@
 package io.quorate.embedded.zookeeper;
 
-/** Answers a request when its turn has come. */
+/**
+ * Writes the reply to one request of a ZooKeeper client. The connection calls it on the ensemble's loop, after the
+ * replies to all earlier requests.
+ */
 @FunctionalInterface
 interface Answer {
 

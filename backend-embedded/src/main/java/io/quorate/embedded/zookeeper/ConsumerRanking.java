@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Orders the consumers of a scarce resource. The address counts first, so that an attacker gains nothing from many
- * small connections.
+ * Chooses which connections of the ZooKeeper port to close when memory or time runs short. It compares the totals of
+ * addresses first, so that an attacker gains nothing from many small connections.
  */
 final class ConsumerRanking {
 

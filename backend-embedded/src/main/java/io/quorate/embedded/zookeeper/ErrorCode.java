@@ -2,7 +2,7 @@ package io.quorate.embedded.zookeeper;
 
 import io.quorate.embedded.tree.txn.Result;
 
-/** The error codes of replies. */
+/** The error codes in replies to ZooKeeper clients, with the numbers of ZooKeeper's protocol. */
 final class ErrorCode {
 
     static final int OK = 0;

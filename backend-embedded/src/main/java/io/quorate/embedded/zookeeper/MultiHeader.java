@@ -1,7 +1,8 @@
 package io.quorate.embedded.zookeeper;
 
 /**
- * The header of each item of a multiple request or its reply.
+ * The header before each operation of ZooKeeper's requests {@code multi} and {@code multiRead}, and before each result
+ * of their replies.
  *
  * @param type the type of the item
  * @param done whether there is no item any more

@@ -4,7 +4,7 @@ import io.quorate.embedded.tree.txn.TreeOp;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The paths that clients may use. */
+/** Checks the paths in the requests of ZooKeeper clients: their grammar, length and depth. */
 final class NodePath {
 
     /** The node that ZooKeeper keeps its own nodes below. */

@@ -1,6 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
-/** The types of requests. */
+/** The types of a ZooKeeper client's requests, with the numbers of ZooKeeper's protocol. */
 final class OpCode {
 
     static final int ERROR = -1;

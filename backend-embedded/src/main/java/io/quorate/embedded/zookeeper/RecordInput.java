@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the records of a frame. It allocates nothing that a length merely promises. */
+/**
+ * Decodes the fields of a ZooKeeper client's request, in the encoding of ZooKeeper's Jute library. It checks each
+ * length against the remaining bytes before it allocates memory.
+ */
 final class RecordInput {
 
     private final ByteBuffer bytes;

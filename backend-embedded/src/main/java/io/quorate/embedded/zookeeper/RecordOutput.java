@@ -8,7 +8,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects frames and their records until they can be sent. */
+/**
+ * Encodes replies and events for a ZooKeeper client, in the encoding of ZooKeeper's Jute library, and buffers them
+ * until the socket takes them. Each is a <em>frame</em>: its length, followed by its fields. Not thread-safe.
+ */
 final class RecordOutput {
 
     private static final int IDLE_BYTES = 512;

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The ensemble behind a port, as far as its members live in this process. */
+/**
+ * What the ZooKeeper port needs of the members in this process, and of the <em>loop</em> that runs them one step at a
+ * time. The port reads the state and answers its clients on that loop.
+ */
 public interface ServedEnsemble {
 
     /** Returns the ids of the members in this process. */

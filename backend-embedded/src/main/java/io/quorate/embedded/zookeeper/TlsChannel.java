@@ -12,8 +12,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * Encrypts what a socket carries. The port's thread shakes hands and reads. The loop writes; it begins when it has
- * received something, and so behind the handshake.
+ * Adds TLS to the non-blocking socket of a ZooKeeper client. The port's thread does the handshake and reads. The
+ * ensemble's loop writes, and only in answer to a request, so never during the handshake.
  */
 final class TlsChannel {
 

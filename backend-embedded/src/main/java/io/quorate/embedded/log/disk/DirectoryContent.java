@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The use of a directory according to its file names. */
+/**
+ * What a directory holds, judged by the names of its files. A member and the log tool ask this before they touch a
+ * directory.
+ */
 public enum DirectoryContent {
     /** Contains no data: it is empty, a first start was interrupted, or only files that were set aside remain. */
     NOTHING,

@@ -4,7 +4,11 @@ import io.quorate.embedded.zab.ZabConfig;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Handles sectors, which a disk writes atomically. */
+/**
+ * Builds and checks the header sector with which each file of the storage begins: a magic number, a version, fields and
+ * a checksum. It also counts sectors of zeros, by which recovery recognizes an interrupted write. A disk writes a
+ * sector completely or not at all.
+ */
 public final class Sectors {
     /** The size in bytes. After a power failure, each sector has its old or its new content. */
     public static final int SIZE = 512;

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
 
-/** Keeps the alert about certificates up to date. Thread-safe. */
+/**
+ * Keeps the alert about certificates that expire soon up to date. It calls other members to see their present
+ * certificates, because a connection may outlast the one that it began with. Thread-safe.
+ */
 final class CertificateChecks {
 
     private static final Logger log = EscapingLogger.of(TcpNetwork.class);

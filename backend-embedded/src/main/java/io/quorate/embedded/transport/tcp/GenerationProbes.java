@@ -9,7 +9,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
-/** Calls other members, so that the handshake learns their {@link ClusterGeneration}. */
+/**
+ * Asks other members whether the cluster was recovered from one survivor while this member was away. Each such recovery
+ * begins a new {@linkplain ClusterGeneration generation}, which the handshake of a probe reveals. A member of an older
+ * generation must halt.
+ */
 final class GenerationProbes {
 
     private static final Logger log = EscapingLogger.of(TcpNetwork.class);

@@ -12,7 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drafts the operations of a {@link Request.Batch}. Each sees the effects of those before it.
+ * Checks the operations of a ZooKeeper client's write, a {@link Request.Batch}, and adds their changes to the
+ * transaction that the leader is building. Each operation sees the effects of those before it.
  *
  * @param client what the client has proven to be
  * @param revisions the revisions that the batch has stated so far
