@@ -23,12 +23,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** New clusters from the directories of stopped members. */
 @Timeout(180)
 @Gate
+@Execution(ExecutionMode.CONCURRENT)
 final class ClusterRecoveryTest {
 
     @TempDir

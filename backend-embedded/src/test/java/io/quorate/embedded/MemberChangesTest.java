@@ -23,9 +23,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The members of an ensemble change while clients use it. */
 @Gate
+@Execution(ExecutionMode.CONCURRENT)
 class MemberChangesTest {
 
     private static final Key KEY = Key.of("/kept");

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.event.EventRecordingLogger;
 import org.slf4j.event.SubstituteLoggingEvent;
@@ -29,6 +31,7 @@ import org.slf4j.helpers.SubstituteLogger;
  */
 @Timeout(180)
 @Gate
+@Execution(ExecutionMode.CONCURRENT)
 class MemberRepairTest {
 
     private static final Duration LIMIT = MemberTrio.LIMIT;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The state depends on nothing but the transactions. Therefore the members stay equal. */
 class PurityTest {
 
-    private final JavaClasses classes = new ClassFileImporter()
+    private static final JavaClasses TREE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("io.quorate.embedded.tree");
 
@@ -46,7 +46,7 @@ class PurityTest {
                 .orShould()
                 .callMethod(Instant.class, "now")
                 .because("the leader puts times and random values into the transaction")
-                .check(classes);
+                .check(TREE);
     }
 
     /** The log decides who the members are, and the state repeats it in the terms of the log. */
@@ -63,11 +63,11 @@ class PurityTest {
                                 "io.quorate.embedded.transport..")
                         .and(not(type(Roster.class)))
                         .and(not(type(MemberList.class))))
-                .check(classes);
+                .check(TREE);
     }
 
     @Test
     void staticFieldsAreFinal() {
-        fields().that().areStatic().should().beFinal().check(classes);
+        fields().that().areStatic().should().beFinal().check(TREE);
     }
 }

@@ -20,10 +20,13 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A member closes the connections on which the other end is silent, and no others. */
 @Timeout(120)
 @Gate
+@Execution(ExecutionMode.CONCURRENT)
 class SilenceTest {
 
     private static final Duration SHORT = Duration.ofMillis(300);

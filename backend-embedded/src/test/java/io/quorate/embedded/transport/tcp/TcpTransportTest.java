@@ -32,12 +32,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The life cycle of connections: they begin and end in order, and release all threads. */
 @Timeout(120)
 @Gate
+@Execution(ExecutionMode.CONCURRENT)
 class TcpTransportTest {
 
     private static final Duration SILENCE = Duration.ofSeconds(2);
