@@ -72,6 +72,19 @@ class FailoverTest {
     }
 
     @Test
+    void leaderThatStopsHandsOverWithoutAFailedOperation() {
+        Writers writers = writing();
+        int leader = leader();
+        long epoch = ensemble.status().get(leader - 1).epoch();
+        ensemble.stop(leader);
+        goOn(writers);
+        assertThat(leader()).isNotEqualTo(leader);
+        assertThat(ensemble.status().get(leader() - 1).epoch()).isGreaterThan(epoch);
+        ensemble.start(leader);
+        finish(writers);
+    }
+
+    @Test
     void rollingRestartFailsNoOperation() {
         Writers writers = writing();
         for (int id = 1; id <= 3; id++) {

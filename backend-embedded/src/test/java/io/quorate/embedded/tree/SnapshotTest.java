@@ -1,5 +1,6 @@
 package io.quorate.embedded.tree;
 
+import java.util.Random;
 import static io.quorate.embedded.tree.Fixture.commit;
 import static io.quorate.embedded.tree.Fixture.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -129,6 +130,21 @@ public class SnapshotTest {
             assertThatThrownBy(() -> load(List.of(flipped)))
                     .as("bit %s", at)
                     .isInstanceOf(MalformedDataException.class);
+        }
+    }
+
+    @Test
+    void severalMutationsAtOnceAreRefused() {
+        byte[] whole = whole(populated(8).state);
+        Random random = new Random(3);
+        for (int i = 0; i < 20_000; i++) {
+            byte[] mutated = whole.clone();
+            for (int k = random.nextInt(4); k >= 0; k--) {
+                mutated[random.nextInt(mutated.length)] ^= (byte) (1 + random.nextInt(255));
+            }
+            if (!Arrays.equals(mutated, whole)) {
+                assertThatThrownBy(() -> load(List.of(mutated))).isInstanceOf(MalformedDataException.class);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.embedded.transport.wire;
 
+import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -135,6 +136,20 @@ class PeerMessageCodecTest {
             assertThatThrownBy(() -> PeerMessageCodec.read(envelope.type(), wrong, body))
                     .as("%s", message)
                     .isInstanceOf(MalformedDataException.class);
+        }
+    }
+
+    @Test
+    void severalMutationsAtOnceCauseNoOtherException() {
+        Random random = new Random(2);
+        List<PeerMessage> all = PeerMessages.all();
+        for (int i = 0; i < 20_000; i++) {
+            PeerMessage message = all.get(random.nextInt(all.size()));
+            byte[] body = PeerMessages.body(message);
+            for (int k = body.length == 0 ? -1 : random.nextInt(4); k >= 0; k--) {
+                body[random.nextInt(body.length)] = (byte) random.nextInt();
+            }
+            readOrRefuse(PeerMessages.envelope(message), body);
         }
     }
 
