@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class FaultyDisk {
 
     private volatile boolean failsForce;
-    private volatile boolean failsWrite;
     private volatile boolean failsSpaceQuery;
     private volatile boolean full;
     private volatile boolean fullForSnapshots;
@@ -24,11 +23,6 @@ final class FaultyDisk {
     /** Every fsync fails from now on. */
     void failForce() {
         failsForce = true;
-    }
-
-    /** Every write fails from now on. */
-    void failWrite() {
-        failsWrite = true;
     }
 
     /** Every query for the free space fails from now on. */
@@ -58,7 +52,6 @@ final class FaultyDisk {
 
     void healAll() {
         failsForce = false;
-        failsWrite = false;
         failsSpaceQuery = false;
         full = false;
         fullForSnapshots = false;
@@ -169,9 +162,6 @@ final class FaultyDisk {
 
         @Override
         public void write(ByteBuffer source, long offset) throws IOException {
-            if (failsWrite) {
-                throw new IOException("Input/output error");
-            }
             if (full && offset + source.remaining() > file.size()) {
                 throw new DiskFullException("no room for " + name);
             }

@@ -5,15 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.Entry;
-import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.embedded.session.Environment;
 import io.quorate.embedded.transport.tcp.RefusingThreads;
 import io.quorate.embedded.transport.tcp.TcpNetwork;
 import io.quorate.spi.Backend;
-import io.quorate.spi.Read;
-import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.support.Gate;
 import java.io.IOException;
@@ -24,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -41,14 +36,6 @@ class MemberLifecycleTest {
 
     @TempDir
     private Path directory = Path.of("set by JUnit");
-
-    private static Session session(EnsembleMember member) throws Exception {
-        return member.backend().open(SessionOptions.builder("test").build()).get(60, TimeUnit.SECONDS);
-    }
-
-    private static Optional<Entry> get(Session session, Key key) throws Exception {
-        return session.get(key, Read.LATEST).get(60, TimeUnit.SECONDS);
-    }
 
     @Test
     void awaitServingReturnsFalseOnceTheMemberStops() throws Exception {

@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  * NUMBER resign                         -> resigned                               becomes a candidate again
  * NUMBER add ID | remove ID             -> changed                                changes the members of the ensemble
  * NUMBER status                         -> status ROLE EPOCH APPLIED DIGEST ALERT
- * NUMBER turned-away                    -> turned-away COUNT                      counts refused connections
  * any of them                           -> failed SESSION WHY (no effect) | unknown SESSION WHY
  * </pre>
  *
@@ -120,7 +119,6 @@ final class MemberProcess {
         try {
             switch (words[1]) {
                 case "status" -> answer(number, status());
-                case "turned-away" -> answer(number, "turned-away " + member.refusedConnections());
                 case "lock" ->
                     lockers.execute(() -> answer(number, lock(words[2], Key.of(words[3]), Long.parseLong(words[4]))));
                 case "add", "remove" ->

@@ -1,6 +1,5 @@
 package io.quorate.embedded.tree;
 
-import java.util.Random;
 import static io.quorate.embedded.tree.Fixture.commit;
 import static io.quorate.embedded.tree.Fixture.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

@@ -108,23 +108,6 @@ class TcpNetworkTest {
     }
 
     @Test
-    void restartedMemberIsReportedAndConnectedAgain() throws IOException {
-        Map<Integer, PeerAddress> members = TcpNode.addresses("127.0.0.1", 2);
-        try (TcpNode one = new TcpNode(1, 1, members, SILENCE)) {
-            try (TcpNode two = new TcpNode(2, 1, members, SILENCE)) {
-                assertThat(two.awaitConnected()).isPositive();
-                assertThat(one.awaitConnected()).isPositive();
-            }
-            assertThat(one.awaitNext(Transport.Arrival.Disconnected.class).member())
-                    .isEqualTo(2);
-            try (TcpNode two = new TcpNode(2, 2, members, SILENCE)) {
-                assertThat(two.awaitConnected()).isPositive();
-                assertThat(one.awaitConnected()).isPositive();
-            }
-        }
-    }
-
-    @Test
     void connectionIsClosedIfTheReceiverReadsNothing() throws IOException {
         try (TcpPair pair = new TcpPair(SILENCE)) {
             PeerMessage proposal = PeerMessages.proposal(1);

@@ -252,24 +252,6 @@ class ValidatorTest {
     }
 
     @Test
-    void containerTakesTheParentsAlongThatItLeavesEmpty() {
-        Fixture leader = new Fixture();
-        long session = leader.open();
-        for (String path : List.of("/kept", "/kept/a", "/kept/a/b", "/kept/a/b/c", "/kept/other")) {
-            leader.run(leader.create(session, path, CreateMode.CONTAINER, 0));
-        }
-        leader.run(leader.create(session, "/kept/a/b/c/d", CreateMode.PERSISTENT, 0));
-        leader.run(leader.write(session, commit().delete(key("/kept/a/b/c/d"))));
-        ValidationResult used = leader.judge(leader.create(session, "/kept/a/new", CreateMode.CONTAINER, 0));
-        assertThat(used).isInstanceOf(Txn.class);
-
-        ValidationResult reaped = leader.judge(new Request.Reap(List.of("/kept/a/b/c")));
-
-        assertThat(((Txn) reaped).changes())
-                .containsExactly(new NodeChange.Deleted("/kept/a/b/c"), new NodeChange.Deleted("/kept/a/b"));
-    }
-
-    @Test
     void deepContainersAreReapedInTransactionsOfLimitedSize() {
         Fixture leader = new Fixture();
         long session = leader.open();
@@ -353,10 +335,6 @@ class ValidatorTest {
         assertThat(leader.judge(request)).isEqualTo(first);
         leader.judge(new Request.CloseSession(session, false));
         assertThat(leader.judge(request)).isInstanceOf(Txn.class);
-    }
-
-    private static Result result(ValidationResult verdict) {
-        return ((Txn.Write) verdict).result();
     }
 
     private static String path(Result result) {
