@@ -6,6 +6,7 @@ import io.quorate.Quorate;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
+import io.quorate.support.Gate;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Callers on several threads avoid the instances of a service that have died. */
+@Gate
 class DeadInstancesTest {
 
     private static final int INSTANCES = 100;

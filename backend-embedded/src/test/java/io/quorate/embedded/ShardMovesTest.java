@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.shard.ShardOwner;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Few shards move when a member of a large group joins, leaves or restarts. */
-@Gate
+@Full
 class ShardMovesTest {
 
     private final List<Quorate> clients = new ArrayList<>();

@@ -16,6 +16,7 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.support.FreePorts;
+import io.quorate.support.Gate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Measures what a follower that reads nothing costs its leader and the clients, and how it returns. */
 @Timeout(300)
+@Gate
 class SlowFollowerTest {
 
     private static final Key KEY = Key.of("/k");

@@ -3,6 +3,7 @@ package io.quorate.embedded.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,6 +26,7 @@ class CorpusTest {
         }
     }
 
+    @Gate
     @ParameterizedTest
     @EnumSource
     void everySimilarInputIsAcceptedOrRefused(Target target) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.embedded.testing.TestingServer;
+import io.quorate.support.Gate;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** The replacement of Curator's server takes ZooKeeper's system properties. */
 @Timeout(120)
 @Isolated("sets system properties")
+@Gate
 final class ServerPropertiesTest {
 
     private static final String INTERVAL = "znode.container.checkIntervalMs";

@@ -9,6 +9,7 @@ import io.quorate.embedded.testing.InstanceSpec;
 import io.quorate.embedded.testing.TestingCluster;
 import io.quorate.embedded.testing.TestingServer;
 import io.quorate.embedded.testing.TestingZooKeeperServer;
+import io.quorate.support.Gate;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,6 +58,7 @@ final class TestingServerTest {
         return Thread.getAllStackTraces().size();
     }
 
+    @Gate
     @Test
     void hundredStartsLeaveNoThreadPortOrFile() throws IOException {
         // Other tests of this process may start or end a few threads and files meanwhile.
