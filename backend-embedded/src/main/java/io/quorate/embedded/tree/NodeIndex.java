@@ -49,22 +49,6 @@ final class NodeIndex {
         return overflow.get(path);
     }
 
-    /** Loads the slot where the search for a hash begins, see {@link Prefetcher}. */
-    int touch(int hash) {
-        int slot = home(hash);
-        return hashes[slot] + (nodes[slot] == null ? 0 : 1);
-    }
-
-    /** Returns the node that probably has a path with this hash, without loading any node. */
-    @Nullable
-    Znode candidate(int hash) {
-        int slot = home(hash);
-        for (int probe = 1; probe < MAX_PROBES && hashes[slot] != hash && nodes[slot] != null; probe++) {
-            slot = next(slot);
-        }
-        return nodes[slot];
-    }
-
     /** Adds a node whose path is not in the index. */
     void add(String path, Znode node) {
         if (size >= nodes.length - nodes.length / 4) {
