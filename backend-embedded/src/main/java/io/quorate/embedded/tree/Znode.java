@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class Znode {
 
     /**
-     * The estimated heap of a node without its name and value: the object, two array headers, and its slot in the
-     * index.
+     * The estimated heap of a node without its name and value: the object, two array headers, and its entry in its
+     * parent's map.
      */
     static final int OVERHEAD_BYTES = 180;
 
@@ -125,19 +125,6 @@ public final class Znode {
             System.arraycopy(value, 0, array, 0, value.length);
         }
         spareBytes = (byte) (array.length - value.length);
-    }
-
-    /** Returns whether this node has a path. */
-    boolean isAt(String path) {
-        int end = path.length();
-        for (Znode node = this; node.parent != null; node = node.parent) {
-            int slash = end - node.name.length() - 1;
-            if (slash < 0 || path.charAt(slash) != '/' || !path.startsWith(node.name, slash + 1)) {
-                return false;
-            }
-            end = slash;
-        }
-        return end == 0;
     }
 
     public AccessList access() {
