@@ -1,7 +1,6 @@
 package io.quorate.embedded;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import io.quorate.architecture.testing.ArchitectureContract;
 import io.quorate.architecture.testing.ArchitectureRules;
@@ -32,7 +31,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "io.quorate.embedded.member.EnsembleLoop",
             "io.quorate.embedded.member.StorageThreads",
             "io.quorate.embedded.session.EventLoopThreads",
-            "io.quorate.embedded.transport.TransportThreads",
+            "io.quorate.embedded.transport.tcp.TransportThreads",
             "io.quorate.embedded.zookeeper.PortServer");
     private static final Set<String> RANDOM_SOURCES = Set.of(
             "io.quorate.embedded.EmbeddedEnsemble",
@@ -60,33 +59,10 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     }
 
     @Test
-    void protocolAndTreeArePure() {
-        check(
-                noClasses()
-                        .that()
-                        .resideInAnyPackage("io.quorate.embedded.zab..", "io.quorate.embedded.tree..")
-                        .should()
-                        .dependOnClassesThat()
-                        .resideInAnyPackage(
-                                "java.io..",
-                                "java.net..",
-                                "java.nio.channels..",
-                                "java.nio.file..",
-                                "java.util.concurrent..",
-                                "org.slf4j..",
-                                "io.quorate.embedded.log..",
-                                "io.quorate.embedded.member..",
-                                "io.quorate.embedded.session..",
-                                "io.quorate.embedded.transport..")
-                        .because(
-                                "a step of the protocol is a function of its event: return the effect and let the member do it"));
-    }
-
-    @Test
     void storageKnowsOnlyTheProtocol() {
         check(classes()
                 .that()
-                .resideInAPackage("io.quorate.embedded.log")
+                .resideInAPackage("io.quorate.embedded.log..")
                 .and()
                 .doNotHaveSimpleName("package-info")
                 // It decodes transactions for quorate log dump.
@@ -96,7 +72,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "java..",
-                        "io.quorate.embedded.log",
+                        "io.quorate.embedded.log..",
                         "io.quorate.embedded.zab",
                         "io.quorate.internal",
                         "org.slf4j",

@@ -9,13 +9,14 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.embedded.process.ProxyNetwork;
 import io.quorate.embedded.session.Environment;
-import io.quorate.embedded.transport.SmallBuffers;
-import io.quorate.embedded.transport.TcpNetwork;
+import io.quorate.embedded.transport.tcp.SmallBuffers;
+import io.quorate.embedded.transport.tcp.TcpNetwork;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.support.FreePorts;
+import io.quorate.support.Gate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Measures what a follower that reads nothing costs its leader and the clients, and how it returns. */
 @Timeout(300)
+@Gate
 class SlowFollowerTest {
 
     private static final Key KEY = Key.of("/k");

@@ -11,7 +11,7 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.embedded.session.Environment;
 import io.quorate.embedded.transport.PeerAddress;
-import io.quorate.embedded.transport.PeerCertificate;
+import io.quorate.embedded.transport.security.PeerCertificate;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -204,19 +204,6 @@ class TlsMembersTest {
                     .isPositive();
             assertThat(session.get(Key.of(key), Read.LATEST).get(60, TimeUnit.SECONDS))
                     .isPresent();
-        }
-    }
-
-    @Test
-    void membersWithTheirCertificatesFormAnEnsemble() throws Exception {
-        try (MemberTrio trio = new MemberTrio(directory, 3)) {
-            for (int id = 1; id <= 3; id++) {
-                trio.start(secured(trio.config(id), "member-" + id));
-            }
-            trio.awaitServing();
-            for (EnsembleMember member : trio.members()) {
-                put(member, "/from-" + member.status().id());
-            }
         }
     }
 

@@ -1,13 +1,13 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.log.EnsembleMismatchException;
 import io.quorate.embedded.log.MemberStorage;
 import io.quorate.embedded.log.Meta;
 import io.quorate.embedded.log.RecoveryReport;
-import io.quorate.embedded.log.SnapshotFileReader;
-import io.quorate.embedded.log.SnapshotInfo;
 import io.quorate.embedded.log.StorageConfig;
 import io.quorate.embedded.log.VotingStatus;
+import io.quorate.embedded.log.disk.EnsembleMismatchException;
+import io.quorate.embedded.log.snapshot.SnapshotFileReader;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.tree.SnapshotLoader;
 import io.quorate.embedded.tree.StateMachine;
 import io.quorate.embedded.zab.LogPoint;
@@ -26,7 +26,13 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
-/** Opens the directory of a member and reads its data. Confined to the storage's thread. */
+/**
+ * Opens the directory of a member at its start, and reads its snapshot and log.
+ *
+ * <p>It also keeps the notes outside the log up to date, which must survive damage to the log: whether the member has
+ * taken part in a cluster, whether the members have changed, and whether it is the only voter. Confined to the
+ * storage's thread.
+ */
 class DurableRecovery {
 
     private static final long MEMBER_LIST_VERSION = 1;

@@ -2,8 +2,8 @@ package io.quorate.embedded.session;
 
 import io.quorate.Entry;
 import io.quorate.Key;
-import io.quorate.embedded.tree.NodeChange;
 import io.quorate.embedded.tree.StateMachine;
+import io.quorate.embedded.tree.txn.NodeChange;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The keys that the listeners of a {@link WatchGroup} know after the last batch, with both revisions. Confined to the
- * ensemble's loop.
+ * Remembers which keys the listeners of a {@link WatchGroup} know, with the revisions of creation and last change. From
+ * that it computes the next batch, after a transaction or after the session has moved to another member. Confined to
+ * the ensemble's loop.
  */
 final class WatchView {
 

@@ -1,6 +1,10 @@
 package io.quorate.embedded.tree;
 
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.Txn;
+import io.quorate.embedded.tree.txn.ValidationResult;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -11,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The answers are in two ring buffers, at the positions of their operations. A successful write stores no reference
  * there. The garbage collector would have to track it, on each member and for each session.
  */
-final class SessionRecord {
+public final class SessionRecord {
 
-    final long id;
-    final Txn.OpenSession opening;
+    public final long id;
+    public final Txn.OpenSession opening;
     final long identityHash;
     final Set<Znode> ephemerals = new LinkedHashSet<>();
 
@@ -47,12 +51,25 @@ final class SessionRecord {
         return Digest.withoutAnswers(this) + answersHash;
     }
 
-    long acknowledged() {
+    public long acknowledged() {
         return acknowledged;
     }
 
-    long lastOperation() {
+    public long lastOperation() {
         return lastOperation;
+    }
+
+    public int ephemeralCount() {
+        return ephemerals.size();
+    }
+
+    public long ephemeralPathBytes() {
+        return ephemeralPathBytes;
+    }
+
+    /** Returns the paths of the nodes that this session owns. */
+    public List<String> ephemeralPaths() {
+        return ephemerals.stream().map(Znode::path).toList();
     }
 
     /** Returns the answer of an operation, or empty if the operation is unknown or acknowledged. */
@@ -106,12 +123,6 @@ final class SessionRecord {
 
     private static int slot(long operation, int length) {
         return (int) operation & (length - 1);
-    }
-
-    /** Loads what a write needs, see {@link Prefetcher}. */
-    long touch() {
-        int slot = slot(lastOperation, indexes.length);
-        return opening.timeMillis() + indexes[slot] + ephemerals.size() + (results[slot] == null ? 0 : 1);
     }
 
     SessionView view() {

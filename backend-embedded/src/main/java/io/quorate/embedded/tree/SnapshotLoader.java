@@ -1,5 +1,14 @@
 package io.quorate.embedded.tree;
 
+import io.quorate.embedded.tree.codec.AccessListCodec;
+import io.quorate.embedded.tree.codec.AnswerCodec;
+import io.quorate.embedded.tree.codec.BinaryInput;
+import io.quorate.embedded.tree.codec.TxnCodec;
+import io.quorate.embedded.tree.txn.MalformedDataException;
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Paths;
+import io.quorate.embedded.tree.txn.TreeLimits;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.Roster;
 import io.quorate.embedded.zab.ZabConfig;
@@ -163,7 +172,7 @@ public final class SnapshotLoader {
         }
         node.array = input.data();
         if ((kind & SnapshotWriter.RESTRICTED) != 0) {
-            node.access = AccessList.readRestricted(input);
+            node.access = AccessListCodec.readRestricted(input);
             node.shareAccess();
         }
         if (node.czxid < 0) {
@@ -186,7 +195,6 @@ public final class SnapshotLoader {
         }
         Znode parent = place(Paths.parent(path));
         Znode child = new Znode(parent, Paths.name(path), NodeKind.PERSISTENT);
-        tree.byPath.add(path, child);
         child.czxid = Znode.UNREAD;
         parent.childrenForChange().append(child);
         return child;

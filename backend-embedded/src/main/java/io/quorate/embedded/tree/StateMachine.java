@@ -5,6 +5,13 @@ import io.quorate.Entry;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.SessionId;
+import io.quorate.embedded.tree.txn.Hashes;
+import io.quorate.embedded.tree.txn.NodeChange;
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Paths;
+import io.quorate.embedded.tree.txn.Request;
+import io.quorate.embedded.tree.txn.Txn;
+import io.quorate.embedded.tree.txn.ValidationResult;
 import io.quorate.embedded.zab.Roster;
 import io.quorate.spi.Listing;
 import io.quorate.spi.QueueEntry;
@@ -13,6 +20,7 @@ import io.quorate.spi.TicketName;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -154,7 +162,7 @@ public final class StateMachine {
 
     /** Returns the digest of the whole replicated state, including the index. */
     public long digest() {
-        return Digest.mix(appliedIndex) + tree.digest() + sessions.digest() + Digest.roster(roster);
+        return Hashes.mix(appliedIndex) + tree.digest() + sessions.digest() + Digest.roster(roster);
     }
 
     /** Returns the number of nodes, including the root. */
@@ -360,7 +368,7 @@ public final class StateMachine {
             if (paths.size() >= max) {
                 return paths;
             }
-            if (node.childCount() == 0 && hasOutlived(node, nowMillis)) {
+            if (node.hasOutlived(nowMillis)) {
                 paths.add(node.path());
             }
         }
@@ -376,9 +384,21 @@ public final class StateMachine {
                 .toList();
     }
 
-    /** Returns whether a TTL node has been unmodified for longer than its time to live. */
-    static boolean hasOutlived(Znode node, long nowMillis) {
-        return nowMillis - node.mtime > node.owner;
+    // ---- for the leader's validation: the state's own objects, which change with the next transaction
+
+    /** Returns the node at a path, or {@code null}. */
+    public @Nullable Znode node(String path) {
+        return tree.find(path);
+    }
+
+    /** Returns an open session, or {@code null}. */
+    public @Nullable SessionRecord sessionRecord(long id) {
+        return sessions.find(id);
+    }
+
+    /** Returns all open sessions. */
+    public Collection<SessionRecord> sessionRecords() {
+        return sessions.all();
     }
 
     // ---- snapshots

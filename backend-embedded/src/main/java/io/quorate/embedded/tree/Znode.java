@@ -1,7 +1,11 @@
 package io.quorate.embedded.tree;
 
-import io.quorate.Bytes;
 import io.quorate.Key;
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.Hashes;
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Paths;
+import io.quorate.embedded.tree.txn.TreeOp;
 import io.quorate.spi.QueueEntry;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * <p>It stores only its own path segment. {@link Children} has the fields that only parents need, so that a leaf takes
  * 120 bytes in addition to its name and value.
  */
-final class Znode {
+public final class Znode {
 
     /**
-     * The estimated heap of a node without its name and value: the object, two array headers, and its slot in the
-     * index.
+     * The estimated heap of a node without its name and value: the object, two array headers, and its entry in its
+     * parent's map.
      */
     static final int OVERHEAD_BYTES = 180;
 
@@ -90,7 +94,7 @@ final class Znode {
         this.name = name;
         this.kind = kind;
         this.pathLength = (char) (parent == null ? 0 : parent.pathLength + 1 + name.length());
-        this.pathHash = parent == null ? 0 : Digest.text(parent.pathHash, name);
+        this.pathHash = parent == null ? 0 : Hashes.text(parent.pathHash, name);
     }
 
     /** Returns the value. The next {@link #setData} may overwrite the array, so a caller must copy what it keeps. */
@@ -123,20 +127,11 @@ final class Znode {
         spareBytes = (byte) (array.length - value.length);
     }
 
-    /** Returns whether this node has a path. */
-    boolean isAt(String path) {
-        int end = path.length();
-        for (Znode node = this; node.parent != null; node = node.parent) {
-            int slash = end - node.name.length() - 1;
-            if (slash < 0 || path.charAt(slash) != '/' || !path.startsWith(node.name, slash + 1)) {
-                return false;
-            }
-            end = slash;
-        }
-        return end == 0;
+    public AccessList access() {
+        return access;
     }
 
-    int childCount() {
+    public int childCount() {
         return children == null ? 0 : children.count;
     }
 
@@ -166,18 +161,13 @@ final class Znode {
         return new String(path);
     }
 
-    int sizeInBytes() {
+    public int sizeInBytes() {
         return sizeInBytes(kind, pathLength, name.length(), dataLength(), access);
     }
 
-    static int sizeInBytes(NodeKind kind, String path, byte @Nullable [] data, AccessList access) {
+    public static int sizeInBytes(NodeKind kind, String path, byte @Nullable [] data, AccessList access) {
         return sizeInBytes(
                 kind, path.length(), path.length() - path.lastIndexOf('/') - 1, data == null ? 0 : data.length, access);
-    }
-
-    /** Returns a value as nodes keep it. */
-    static byte @Nullable [] data(@Nullable Bytes value) {
-        return value == null ? null : value.toByteArray();
     }
 
     /**
@@ -202,21 +192,33 @@ final class Znode {
         }
     }
 
+    /** Returns the version after an update. It is never −1, which stands for any version in a request. */
+    public static int nextVersion(int version) {
+        return version == -2 ? 0 : version + 1;
+    }
+
     boolean isEphemeral() {
         return kind == NodeKind.EPHEMERAL;
     }
 
     /** Returns whether this is a container that lost its last child. */
-    boolean isSpentContainer() {
+    public boolean isSpentContainer() {
         return kind == NodeKind.CONTAINER && children != null && children.count == 0 && children.cversion != 0;
     }
 
     /** Returns whether this is a container that never had a child. */
-    boolean isUnusedContainer() {
+    public boolean isUnusedContainer() {
         return kind == NodeKind.CONTAINER && (children == null || (children.count == 0 && children.cversion == 0));
     }
 
-    Stat stat() {
+    /**
+     * Returns whether this is a TTL node without children that has been unmodified for longer than its time to live.
+     */
+    public boolean hasOutlived(long nowMillis) {
+        return kind == NodeKind.TTL && childCount() == 0 && nowMillis - mtime > owner;
+    }
+
+    public Stat stat() {
         Children below = children;
         return new Stat(
                 czxid,

@@ -5,7 +5,8 @@
  *
  * <p>A {@link io.quorate.embedded.tree.StateMachine} is the state at one index. It consists of a tree of nodes with
  * ZooKeeper's metadata, and of a table of sessions with their nodes and the results that their clients have not
- * acknowledged. Watches belong to a member, not to the state.
+ * acknowledged. Watches belong to a member, not to the state. Requests and transactions are in {@code tree.txn}, their
+ * encoding in {@code tree.codec}, and the leader's part in {@code tree.validation}.
  *
  * <h2>A write takes two steps</h2>
  *
@@ -61,8 +62,6 @@
  *       nodes.
  *   <li>Children are a list in creation order, not a sorted map. A listing needs no sorting, and a queue stays in order
  *       even when its sequence numbers wrap around.
- *   <li>One hash table finds all nodes by their paths. In a large state, each step of a walk from the root would wait
- *       for the main memory.
  * </ul>
  */
 @NullMarked

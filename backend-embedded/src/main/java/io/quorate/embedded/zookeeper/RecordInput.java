@@ -1,14 +1,17 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.AccessList;
-import io.quorate.embedded.tree.MalformedDataException;
+import io.quorate.embedded.tree.txn.AccessList;
+import io.quorate.embedded.tree.txn.MalformedDataException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the records of a frame. It allocates nothing that a length merely promises. */
+/**
+ * Decodes the fields of a ZooKeeper client's request, in the encoding of ZooKeeper's Jute library. It checks each
+ * length against the remaining bytes before it allocates memory.
+ */
 final class RecordInput {
 
     private final ByteBuffer bytes;

@@ -1,14 +1,17 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.AccessList;
 import io.quorate.embedded.tree.Stat;
+import io.quorate.embedded.tree.txn.AccessList;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects frames and their records until they can be sent. */
+/**
+ * Encodes replies and events for a ZooKeeper client, in the encoding of ZooKeeper's Jute library, and buffers them
+ * until the socket takes them. Each is a <em>frame</em>: its length, followed by its fields. Not thread-safe.
+ */
 final class RecordOutput {
 
     private static final int IDLE_BYTES = 512;

@@ -5,6 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.embedded.log.RecoveryReport.Outcome;
+import io.quorate.embedded.log.disk.CorruptStorageException;
+import io.quorate.embedded.log.disk.DataDirLostException;
+import io.quorate.embedded.log.disk.DirectoryContent;
+import io.quorate.embedded.log.disk.EnsembleMismatchException;
+import io.quorate.embedded.log.disk.Identity;
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.PowerCut;
+import io.quorate.embedded.log.disk.Sectors;
+import io.quorate.embedded.log.disk.SimulatedDisk;
+import io.quorate.embedded.log.disk.StorageFailedException;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.zab.LogPoint;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -110,16 +121,6 @@ class BootTest {
     }
 
     @Test
-    void aDirectoryInUseIsRefused() {
-        MemberStorage storage = Given.open(disk);
-        assertThatThrownBy(() -> Given.open(disk))
-                .isInstanceOf(DataDirInUseException.class)
-                .hasMessageContaining("this process (" + ProcessHandle.current().pid() + ")");
-        storage.close();
-        Given.open(disk).close();
-    }
-
-    @Test
     void theDirectoryOfAnotherClusterOrMemberIsRefusedAndNotChanged() {
         written(3, 10).close();
         List<String> names = disk.list();
@@ -204,6 +205,15 @@ class BootTest {
         List<String> segments = disk.list().stream().filter(Names::isSegment).toList();
         disk.lose(segments.get(1));
         assertDamage(segments.get(0), Names.indexIn(segments.get(1)));
+    }
+
+    @Test
+    void aSegmentUnderTheNameOfAnotherIsDamage() throws IOException {
+        written(40, 300);
+        List<String> segments = disk.list().stream().filter(Names::isSegment).toList();
+        disk.put(segments.get(1), disk.content(segments.get(2)));
+
+        assertDamage(segments.get(1), Names.indexIn(segments.get(1)));
     }
 
     @Test

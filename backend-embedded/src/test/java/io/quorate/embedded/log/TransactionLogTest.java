@@ -3,6 +3,9 @@ package io.quorate.embedded.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.embedded.log.disk.Names;
+import io.quorate.embedded.log.disk.SimulatedDisk;
+import io.quorate.embedded.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RecordType;
@@ -36,21 +39,6 @@ class TransactionLogTest {
         assertThat(disk.effects() - before).isEqualTo(2);
         storage.log().sync();
         assertThat(disk.effects() - before).isEqualTo(2);
-    }
-
-    @Test
-    void recordsAreReadAcrossSegmentsAfterARestart() {
-        MemberStorage storage = Given.open(disk);
-        Given.write(storage, 1, 40, 200);
-        Given.write(storage, 2, 40, 3);
-        List<LogRecord> before = Given.all(storage.log());
-        storage.close();
-        MemberStorage again = Given.open(disk);
-        assertThat(again.report().outcome()).isEqualTo(RecoveryReport.Outcome.CLEAN);
-        assertThat(Given.points(Given.all(again.log())))
-                .isEqualTo(Given.points(before))
-                .hasSize(80);
-        assertThat(disk.list().stream().filter(Names::isSegment)).hasSizeGreaterThan(2);
     }
 
     @Test

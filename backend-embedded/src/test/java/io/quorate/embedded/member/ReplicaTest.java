@@ -2,8 +2,8 @@ package io.quorate.embedded.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.tree.Txn;
-import io.quorate.embedded.tree.TxnCodec;
+import io.quorate.embedded.tree.codec.TxnCodec;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.ProposedRecords;
@@ -74,7 +74,7 @@ class ReplicaTest {
         assertThat(large).filteredOn(record -> record.content() != null).isEqualTo(large.subList(6, 10));
     }
 
-    /** The replica decodes records in groups, and must neither apply one early nor pass the commit index. */
+    /** The replica must neither apply a record early nor pass the commit index. */
     @Test
     void listenerSeesTheStateRightAfterEachRecord() {
         Replica replica = new Replica();

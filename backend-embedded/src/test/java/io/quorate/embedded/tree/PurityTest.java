@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The state depends on nothing but the transactions. Therefore the members stay equal. */
 class PurityTest {
 
-    private final JavaClasses classes = new ClassFileImporter()
+    private static final JavaClasses TREE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("io.quorate.embedded.tree");
 
@@ -26,7 +26,13 @@ class PurityTest {
         noClasses()
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("java.io", "java.net", "java.nio.file..", "java.util.concurrent..", "org.slf4j..")
+                .resideInAnyPackage(
+                        "java.io..",
+                        "java.net..",
+                        "java.nio.channels..",
+                        "java.nio.file..",
+                        "java.util.concurrent..",
+                        "org.slf4j..")
                 .orShould()
                 .dependOnClassesThat()
                 .haveNameMatching("java\\.lang\\.Thread.*|java\\.util\\.Random|java\\.security\\.SecureRandom"
@@ -40,7 +46,7 @@ class PurityTest {
                 .orShould()
                 .callMethod(Instant.class, "now")
                 .because("the leader puts times and random values into the transaction")
-                .check(classes);
+                .check(TREE);
     }
 
     /** The log decides who the members are, and the state repeats it in the terms of the log. */
@@ -52,14 +58,16 @@ class PurityTest {
                                 "io.quorate.embedded",
                                 "io.quorate.embedded.zab..",
                                 "io.quorate.embedded.log..",
-                                "io.quorate.embedded.member..")
+                                "io.quorate.embedded.member..",
+                                "io.quorate.embedded.session..",
+                                "io.quorate.embedded.transport..")
                         .and(not(type(Roster.class)))
                         .and(not(type(MemberList.class))))
-                .check(classes);
+                .check(TREE);
     }
 
     @Test
     void staticFieldsAreFinal() {
-        fields().that().areStatic().should().beFinal().check(classes);
+        fields().that().areStatic().should().beFinal().check(TREE);
     }
 }

@@ -7,6 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
+import io.quorate.embedded.tree.codec.AnswerCodec;
+import io.quorate.embedded.tree.codec.BinaryOutput;
+import io.quorate.embedded.tree.codec.TxnCodec;
+import io.quorate.embedded.tree.txn.CreateMode;
+import io.quorate.embedded.tree.txn.MalformedDataException;
+import io.quorate.embedded.tree.txn.Result;
+import io.quorate.embedded.tree.txn.TreeLimits;
+import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.Roster;
 import io.quorate.embedded.zab.ZabConfig;
@@ -24,33 +32,7 @@ import org.junit.jupiter.api.Timeout;
  * A snapshot contains the state at exactly one index, even if the state changes meanwhile. The loader refuses anything
  * else.
  */
-class SnapshotTest {
-
-    @Test
-    void snapshotContainsTheStateAtItsIndexDespiteLaterChanges() {
-        Fixture member = populated(200);
-        long digest = member.state.digest();
-        long index = member.state.appliedIndex();
-        SnapshotWriter writer = member.state.beginSnapshot();
-        List<byte[]> chunks = new ArrayList<>();
-        long session = member.open();
-        int i = 0;
-        while (!writer.isEnded()) {
-            writer.advance(100);
-            chunks.addAll(writer.take());
-            member.run(member.write(session, commit().update(key("/n/" + i % 50), Bytes.utf8("later"))));
-            member.run(member.write(session, commit().delete(key("/n/" + (199 - i % 100)))));
-            member.run(member.write(session, commit().create(key("/later/" + i), null)));
-            i++;
-        }
-        StateMachine loaded = load(chunks);
-        assertThat(loaded.appliedIndex()).isEqualTo(index);
-        assertThat(loaded.digest()).isEqualTo(digest).isNotEqualTo(member.state.digest());
-        assertThat(loaded.list(key("/n"), Listing.Content.KEYS).keys())
-                .hasSize(200)
-                .startsWith(key("/n/0"))
-                .endsWith(key("/n/199"));
-    }
+public class SnapshotTest {
 
     /** A loop up to the largest number would never end. */
     @Test
@@ -197,18 +179,6 @@ class SnapshotTest {
     }
 
     @Test
-    void snapshotAndLaterTransactionsGiveTheSameState() {
-        Fixture member = populated(40);
-        List<byte[]> chunks = write(member.state, 64);
-        StateMachine loaded = load(chunks);
-        for (Txn txn : TxnCodecTest.SAMPLES.subList(0, 3)) {
-            member.state.apply(member.state.appliedIndex() + 1, txn);
-            loaded.apply(loaded.appliedIndex() + 1, txn);
-            assertThat(loaded.digest()).isEqualTo(member.state.digest());
-        }
-    }
-
-    @Test
     void emptyStateCanBeSavedAndLoaded() {
         StateMachine empty = new StateMachine();
         assertThat(load(write(empty, 10)).digest()).isEqualTo(empty.digest());
@@ -226,7 +196,7 @@ class SnapshotTest {
         return member;
     }
 
-    static List<byte[]> write(StateMachine state, int bytes) {
+    public static List<byte[]> write(StateMachine state, int bytes) {
         List<byte[]> chunks = new ArrayList<>();
         SnapshotWriter writer = state.beginSnapshot();
         while (!writer.isEnded()) {
@@ -242,7 +212,7 @@ class SnapshotTest {
         return Arrays.copyOf(whole.array(), whole.position());
     }
 
-    static StateMachine load(List<byte[]> chunks) {
+    public static StateMachine load(List<byte[]> chunks) {
         SnapshotLoader loader = new SnapshotLoader();
         chunks.forEach(chunk -> loader.accept(ByteBuffer.wrap(chunk)));
         return loader.finish();

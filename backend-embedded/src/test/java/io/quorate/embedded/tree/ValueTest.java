@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
+import io.quorate.embedded.tree.txn.NodeChange;
+import io.quorate.embedded.tree.txn.NodeKind;
+import io.quorate.embedded.tree.txn.Txn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -33,7 +36,7 @@ class ValueTest {
                 StateMachine fresh = stateAfter(null, value);
 
                 assertThat(updated.get(KEY).orElseThrow().value()).isEqualTo(value);
-                assertThat(new PathReader(updated).data("/a")).isEqualTo(Znode.data(value));
+                assertThat(new PathReader(updated).data("/a")).isEqualTo(NodeChange.dataOf(value));
                 assertThat(new PathReader(updated).stat("/a")).isEqualTo(new PathReader(fresh).stat("/a"));
                 assertThat(updated.totalBytes()).isEqualTo(fresh.totalBytes());
                 assertThat(updated.digest()).isEqualTo(fresh.digest());

@@ -3,6 +3,7 @@ package io.quorate.embedded.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Key;
+import io.quorate.embedded.tree.txn.NodeChange;
 import io.quorate.spi.Watch;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,25 +16,8 @@ import org.junit.jupiter.api.Test;
 /** Each watch receives its changes once and completely, and no others. {@link RandomHistory} has the naive twin. */
 class WatchRegistryTest {
 
-    private static final String TICKET = "/q/" + Paths.ticket("w", Fixture.ID, 0);
-
     private final WatchRegistry registry = new WatchRegistry();
     private final List<String> reported = new ArrayList<>();
-
-    @Test
-    void watchReportsOnlyChangesInItsScope() {
-        watch(1, "/q", Watch.Scope.ENTRY);
-        watch(2, "/q", Watch.Scope.SUBTREE);
-        watch(3, "/q", Watch.Scope.QUEUE);
-        watch(4, "/", Watch.Scope.SUBTREE);
-        registry.dispatch(9, deletions("/q", TICKET, "/q/other", "/q/a/b", "/quite", "/z"));
-        assertThat(reported)
-                .containsExactlyInAnyOrder(
-                        "1@9[/q]",
-                        "2@9[/q, " + TICKET + ", /q/other, /q/a/b]",
-                        "3@9[" + TICKET + "]",
-                        "4@9[/q, " + TICKET + ", /q/other, /q/a/b, /quite, /z]");
-    }
 
     @Test
     void removedWatchesAreNotNotified() {

@@ -2,8 +2,8 @@ package io.quorate.embedded.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.tree.MalformedDataException;
-import io.quorate.embedded.tree.TreeLimits;
+import io.quorate.embedded.tree.txn.MalformedDataException;
+import io.quorate.embedded.tree.txn.TreeLimits;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
