@@ -224,7 +224,6 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
         boolean isBlocking = ResultKind.of(method) == ResultKind.BLOCKING;
         if (MethodRules.isGuarded(method)) {
             requireClient();
-            SelfCalls.warnOf(type, method);
         }
         LeaderOnly leader = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
         if (leader != null) {

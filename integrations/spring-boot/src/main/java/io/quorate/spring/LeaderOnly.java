@@ -29,8 +29,7 @@ import java.lang.annotation.Target;
  * <p>If a bean is a {@link io.quorate.leader.LeaderLatch} or {@link io.quorate.leader.LeaderElection} with the same
  * name, that bean alone decides when a term ends. It does not wait for the method.
  *
- * <p>Call the method from another bean. A call on {@code this} ignores the annotation, and runs on each instance. The
- * starter logs a warning for such calls, but does not find all of them.
+ * <p>Call the method from another bean. A call on {@code this} ignores the annotation, and runs on each instance.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -31,7 +31,7 @@ import java.lang.annotation.Target;
  * <p>The application does not start if the lock could not cover the method, for example a final one.
  *
  * <p>Call the method from another bean. As with {@code @Transactional}, a call on {@code this} ignores the annotation,
- * and takes no lock. The starter logs a warning for such calls, but does not find all of them.
+ * and takes no lock.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -112,8 +112,7 @@ public final class QuorateAutoConfiguration {
             Environment environment,
             BeanFactory beans,
             ObjectProvider<QuorateBuilderCustomizer> customizers,
-            ObjectProvider<QuorateListener> listeners,
-            ObjectProvider<LoggingSystem> logging)
+            ObjectProvider<QuorateListener> listeners)
             throws InterruptedException {
         UnknownProperties.refuse(environment);
         // A test that replaces the backend still has the properties of production.
@@ -140,7 +139,7 @@ public final class QuorateAutoConfiguration {
         try {
             return properties.start() == Start.LAZILY
                     ? builder.openLazily(backend)
-                    : openQuietly(builder, backend, logging.getIfAvailable());
+                    : builder.open(backend);
         } catch (IllegalArgumentException e) {
             // This check cannot come first, because a customizer may replace the timeout with one that is valid.
             SessionOptions session = SessionOptions.builder("any")
@@ -149,14 +148,6 @@ public final class QuorateAutoConfiguration {
             apply("quorate.session-timeout", () -> backend.capabilities().check(session));
             throw e;
         }
-    }
-
-    private static Quorate openQuietly(Quorate.Builder builder, Backend backend, @Nullable LoggingSystem logging)
-            throws InterruptedException {
-        QuietStart quiet = new QuietStart(logging);
-        Quorate opened = builder.open(backend);
-        quiet.end();
-        return opened;
     }
 
     private static void apply(String property, Runnable setter) {

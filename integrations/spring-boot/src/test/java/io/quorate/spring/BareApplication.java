@@ -58,8 +58,7 @@ final class BareApplication extends GenericApplicationContext {
                     getEnvironment(),
                     this,
                     getBeanProvider(QuorateBuilderCustomizer.class),
-                    getBeanProvider(QuorateListener.class),
-                    getBeanProvider(LoggingSystem.class));
+                    getBeanProvider(QuorateListener.class));
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }

@@ -227,44 +227,6 @@ final class QuorateAutoConfigurationTest {
     }
 
     @Test
-    void zooKeeperIsSilentUntilTheStartHasSucceeded() {
-        Map<String, LogLevel> levels = new HashMap<>(Map.of("org.apache.curator", LogLevel.DEBUG));
-        ApplicationContextRunner logged = application.withBean(LoggingSystem.class, () -> new RecordedLevels(levels));
-        logged.withPropertyValues(UNREACHABLE)
-                .run(context -> assertThat(levels)
-                        .containsOnly(
-                                entry("org.apache.zookeeper", LogLevel.OFF),
-                                entry("org.apache.curator", LogLevel.DEBUG)));
-        levels.remove("org.apache.zookeeper");
-        logged.withPropertyValues("quorate.uri=embedded:")
-                .run(context -> assertThat(levels).containsOnly(entry("org.apache.curator", LogLevel.DEBUG)));
-    }
-
-    /** Knows the levels that were set. */
-    private static final class RecordedLevels extends LoggingSystem {
-
-        private final Map<String, LogLevel> levels;
-
-        RecordedLevels(Map<String, LogLevel> levels) {
-            this.levels = levels;
-        }
-
-        @Override
-        public void beforeInitialize() {}
-
-        @Override
-        public @Nullable LoggerConfiguration getLoggerConfiguration(String name) {
-            LogLevel level = levels.get(name);
-            return level == null ? null : new LoggerConfiguration(name, level, level);
-        }
-
-        @Override
-        public void setLogLevel(@Nullable String name, @Nullable LogLevel level) {
-            levels.compute(Objects.requireNonNull(name), (key, before) -> level);
-        }
-    }
-
-    @Test
     void memberNeedsTheEmbeddedBackend() {
         application
                 .withPropertyValues("quorate.member.config=member.properties")
