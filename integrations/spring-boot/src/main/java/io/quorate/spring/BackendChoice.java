@@ -2,7 +2,6 @@ package io.quorate.spring;
 
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Backend;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,8 +10,6 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.Environment;
-import org.springframework.core.env.PropertySource;
-import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.ClassUtils;
 
 /** Keeps an application from using another backend than its developer thinks. */
@@ -23,9 +20,6 @@ final class BackendChoice {
 
     private static final Logger log = EscapingLogger.of(BackendChoice.class);
 
-    private static final List<String> TEST_FRAMEWORKS =
-            List.of("org.junit.", "org.testng.", "org.springframework.test.context.");
-
     private BackendChoice() {}
 
     static StartException missing() {
@@ -35,7 +29,7 @@ final class BackendChoice {
                         + " Otherwise set quorate.uri, for example to zookeeper://host1:2181,host2:2181/shop,"
                         + " or set quorate.member.addresses if the instances of this application are their own quorum."
                         + " For a single instance and for tests, add io.quorate:quorate-backend-embedded and set"
-                        + " quorate.uri=embedded: in their properties."
+                        + " quorate.uri=embedded: in their properties. A test can also use @AutoConfigureQuorate."
                         + " To switch Quorate off, set quorate.enabled=false.",
                 null);
     }
@@ -74,29 +68,6 @@ final class BackendChoice {
                         .orElse("");
     }
 
-    /**
-     * Fails if an environment variable sets a property in a test. Variables take precedence over the files of the test,
-     * which would then run its jobs on the backend that the developer's shell happens to name.
-     */
-    static void refuseVariableInTest(String property, Environment environment) {
-        boolean isVariable = find(property, environment)
-                .filter(found -> !found.getValue().toString().isBlank())
-                .map(ConfigurationProperty::getSource)
-                .map(ConfigurationPropertySource::getUnderlyingSource)
-                // By name, because libraries such as Jasypt replace the source with a wrapper.
-                .filter(source -> source instanceof PropertySource<?> named
-                        && named.getName().endsWith(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME))
-                .isPresent();
-        if (isVariable && isTest()) {
-            throw new StartException(
-                    "An environment variable would connect this test to a real backend: "
-                            + originOf(property, environment) + ".",
-                    "Unset the variable; the command line reads QUORATE_CLI_URI instead. If the test needs that"
-                            + " backend, pass -D" + property + "=... to it.",
-                    null);
-        }
-    }
-
     private static Optional<ConfigurationProperty> find(String property, Environment environment) {
         ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
@@ -106,12 +77,5 @@ final class BackendChoice {
             }
         }
         return Optional.empty();
-    }
-
-    /** Looks at the stack, because some applications also have a test framework on their class path in production. */
-    static boolean isTest() {
-        return StackWalker.getInstance()
-                .walk(frames ->
-                        frames.anyMatch(frame -> TEST_FRAMEWORKS.stream().anyMatch(frame.getClassName()::startsWith)));
     }
 }

@@ -166,7 +166,6 @@ final class EarlyRead {
         if (!hasUri && database.isEmpty()) {
             return;
         }
-        BackendChoice.refuseVariableInTest("quorate.uri", withoutImports);
         Quorate.Builder builder =
                 Quorate.builder().sessionTimeout(client.sessionTimeout()).operationTimeout(client.operationTimeout());
         Optional.ofNullable(client.namespace()).map(Key::of).ifPresent(builder::namespace);

@@ -32,8 +32,6 @@ class MemberConfiguration {
     @Bean(destroyMethod = "stop")
     @ConditionalOnMissingBean
     EnsembleMember quorateMember(QuorateProperties properties, Environment environment) throws InterruptedException {
-        BackendChoice.refuseVariableInTest("quorate.member.addresses", environment);
-        BackendChoice.refuseVariableInTest("quorate.member.config", environment);
         // Spring's own hook waits for the start to end. Without a quorum, SIGTERM would have no effect for minutes.
         Thread hook = new Thread(Thread.currentThread()::interrupt, "quorate-end-start");
         Runtime.getRuntime().addShutdownHook(hook);

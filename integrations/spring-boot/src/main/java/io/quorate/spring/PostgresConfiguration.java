@@ -6,7 +6,6 @@ import io.quorate.postgres.PostgresBackend;
 import io.quorate.postgres.PostgresFence;
 import io.quorate.postgres.PostgresOptions;
 import io.quorate.spi.Backend;
-import io.quorate.spi.Backends;
 import io.quorate.spring.QuorateProperties.Start;
 import java.sql.SQLException;
 import java.util.List;
@@ -56,17 +55,9 @@ class PostgresConfiguration {
                     "Remove the property, or set it during the build, too.",
                     null);
         }
-        int dataSources = context.getBeanNamesForType(DataSource.class).length;
-        if (dataSources == 0
-                && all.stream().findAny().isEmpty()
-                && BackendChoice.isTest()
-                && BackendChoice.hasEngine(context.getClassLoader())) {
-            // The test has excluded the application's database.
-            return Backends.create(BackendChoice.PRIVATE);
-        }
         DataSource dataSource = choose(marked, all);
         if (context.getEnvironment().containsProperty("spring.datasource.url")
-                && dataSources == 1
+                && context.getBeanNamesForType(DataSource.class).length == 1
                 && marked.getIfAvailable() != null
                 && dataSource.equals(all.getIfUnique())) {
             throw new StartException(

@@ -13,7 +13,6 @@ import jakarta.validation.Validator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -25,7 +24,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -84,9 +82,6 @@ public final class QuorateAutoConfiguration {
         if (uri == null || uri.isBlank()) {
             throw BackendChoice.missing();
         }
-        if (!uri.startsWith(BackendChoice.PRIVATE)) {
-            BackendChoice.refuseVariableInTest("quorate.uri", environment);
-        }
         return () -> uri;
     }
 
@@ -137,9 +132,7 @@ public final class QuorateAutoConfiguration {
         listeners.orderedStream().forEach(builder::listener);
         BackendChoice.report(backend, namespace == null ? "/" : namespace, sourceOf(backend, beans, environment));
         try {
-            return properties.start() == Start.LAZILY
-                    ? builder.openLazily(backend)
-                    : builder.open(backend);
+            return properties.start() == Start.LAZILY ? builder.openLazily(backend) : builder.open(backend);
         } catch (IllegalArgumentException e) {
             // This check cannot come first, because a customizer may replace the timeout with one that is valid.
             SessionOptions session = SessionOptions.builder("any")

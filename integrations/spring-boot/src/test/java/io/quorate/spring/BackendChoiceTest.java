@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.apache.commons.dbcp2.BasicDataSource;
 import org.awaitility.Awaitility;
@@ -93,9 +92,9 @@ final class BackendChoiceTest {
     }
 
     @Test
-    void onlyATestRunsWithoutADatabase() {
-        assertLocksOn("embedded:", application);
-        outsideOfATest(() -> assertFails(application, "quorate.uri is missing"));
+    void engineAloneIsNoBackend() {
+        assertFails(application, "quorate.uri is missing");
+        assertFails(application, "set quorate.uri=embedded:");
     }
 
     @Test
@@ -254,21 +253,12 @@ final class BackendChoiceTest {
                 "[orders, reports]. Mark exactly one of them with @QuorateDataSource");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"QUORATE_URI", "QUORATE_MEMBER_ADDRESSES", "QUORATE_MEMBER_CONFIG"})
-    void variableNeverConnectsATestToARealBackend(String variable) {
-        assertFails(
-                with(variable, "production", application.withPropertyValues("quorate.uri=embedded:")),
-                "Unset the variable");
-        assertFails(with(variable, "production", on(H2)), "Unset the variable");
-    }
-
     @Test
-    void variableChoosesTheBackendOutsideOfATest(CapturedOutput log) {
+    void variableChoosesTheBackend(CapturedOutput log) {
         ApplicationContextRunner production =
                 with("QUORATE_URI", SERVER.uri(), application.withPropertyValues("quorate.uri=embedded:"));
 
-        outsideOfATest(() -> assertLocksOn("postgresql:", production));
+        assertLocksOn("postgresql:", production);
 
         assertThat(log).containsPattern("chosen by quorate.uri .*QUORATE_URI");
     }
@@ -282,10 +272,6 @@ final class BackendChoiceTest {
     void testMayReplaceTheBackendAndKeepItsProperties() {
         assertLocksOn(
                 "embedded:", application.withPropertyValues("quorate.uri=embedded:", "quorate.postgres.schema=a"));
-    }
-
-    private static void outsideOfATest(Runnable start) {
-        CompletableFuture.runAsync(start, main -> new Thread(main).start()).join();
     }
 
     private ApplicationContextRunner on(String url) {

@@ -2,7 +2,6 @@ package io.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.entry;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -27,13 +26,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,9 +39,6 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.diagnostics.FailureAnalysis;
-import org.springframework.boot.logging.LogLevel;
-import org.springframework.boot.logging.LoggerConfiguration;
-import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.ContextConsumer;
@@ -151,6 +144,7 @@ final class QuorateAutoConfigurationTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            quorate.uri=                   | quorate.uri is missing            | quorate.enabled=false
             quorate.uri=etcd://localhost   | no backend for the scheme 'etcd'  | Correct quorate.uri
             quorate.uri=localhost:2181     | begins with a scheme              | Correct quorate.uri
             quorate.member.config=none.txt | none.txt                          | quorate.member.config
@@ -163,18 +157,6 @@ final class QuorateAutoConfigurationTest {
             assertThat(analysis.getDescription()).contains(problem);
             assertThat(analysis.getAction()).contains(advice);
         });
-    }
-
-    /** With the engine, a test would run in memory. */
-    @Test
-    void missingBackendSaysWhatToDo() {
-        application
-                .withClassLoader(new FilteredClassLoader("io.quorate.embedded"))
-                .run(context -> {
-                    FailureAnalysis analysis = analysis(context.getStartupFailure());
-                    assertThat(analysis.getDescription()).contains("quorate.uri is missing");
-                    assertThat(analysis.getAction()).contains("quorate.enabled=false");
-                });
     }
 
     static class TwoReports {

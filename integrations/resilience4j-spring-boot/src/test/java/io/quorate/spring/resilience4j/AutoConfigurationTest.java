@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -78,16 +77,6 @@ final class AutoConfigurationTest {
         application
                 .withPropertyValues("quorate.resilience4j.voters=1")
                 .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("left unbound"));
-    }
-
-    /** With the engine, a test would run in memory. */
-    @Test
-    void missingBackendFailsAtStartup() {
-        application
-                .withClassLoader(new FilteredClassLoader("io.quorate.embedded"))
-                .withPropertyValues("quorate.uri=")
-                .run(context ->
-                        assertThat(context).getFailure().rootCause().hasMessageContaining("quorate.uri is missing"));
     }
 
     @Test

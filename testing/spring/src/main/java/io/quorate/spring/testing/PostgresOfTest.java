@@ -11,7 +11,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,11 +19,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.core.env.PropertySource;
-import org.springframework.core.env.StandardEnvironment;
-import org.springframework.test.context.support.TestPropertySourceUtils;
 import org.springframework.util.Assert;
 
 /**
@@ -33,29 +28,12 @@ import org.springframework.util.Assert;
  */
 final class PostgresOfTest {
 
-    private static final Set<String> SOURCES_OF_TEST = Set.of(
-            TestPropertySourceUtils.INLINED_PROPERTIES_PROPERTY_SOURCE_NAME,
-            "Dynamic Test Properties",
-            StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
-
     private static final Pattern POSTGRES_URI = Pattern.compile("(?i)postgres(ql)?:");
     private static final Pattern REMOTE_URL =
             Pattern.compile(":postgresql://(?!(?:localhost|127(?:\\.\\d+){3}|\\[::1])[:/])([^:/,]+)");
 
     private static final String ADVICE = " Set quorate.uri in the properties of the test: to an empty value for the"
             + " data source, to the URI of a test database, or to embedded: for a quorum in memory without the fence.";
-
-    /** The value of a property, and the name of its source. */
-    private record Setting(String value, String source) {
-
-        boolean isOfTest() {
-            return SOURCES_OF_TEST.contains(source);
-        }
-
-        boolean isVariable() {
-            return source.equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
-        }
-    }
 
     private final GenericApplicationContext context;
     private final Binder binder;
@@ -80,7 +58,7 @@ final class PostgresOfTest {
     }
 
     private @Nullable Backend choose() {
-        Setting uri = find("quorate.uri");
+        Setting uri = Setting.of(context.getEnvironment(), "quorate.uri");
         if (uri.isOfTest()) {
             return uri.value().isBlank() ? onDataSource() : onUri(uri.value());
         }
@@ -127,7 +105,7 @@ final class PostgresOfTest {
 
     /** Contacts nothing. A container may have replaced the URL, so this also checks the data source. */
     private void refuseRemoteDatabase(DataSource own) {
-        Setting url = find("spring.datasource.url");
+        Setting url = Setting.of(context.getEnvironment(), "spring.datasource.url");
         Matcher remote = REMOTE_URL.matcher(url.value());
         Assert.state(
                 url.isOfTest()
@@ -182,18 +160,5 @@ final class PostgresOfTest {
 
     private static String databaseOf(Backend backend) {
         return backend.address().replaceFirst("\\?schema=\\w+", "");
-    }
-
-    private Setting find(String property) {
-        for (PropertySource<?> source : context.getEnvironment().getPropertySources()) {
-            Object value = source.getName().equals(BeforeImports.MARKER)
-                            || ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)
-                    ? null
-                    : source.getProperty(property);
-            if (value != null) {
-                return new Setting(context.getEnvironment().resolvePlaceholders(value.toString()), source.getName());
-            }
-        }
-        return new Setting("", "");
     }
 }
