@@ -2,7 +2,6 @@ package io.quorate.spring;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.Quorate;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
@@ -33,7 +32,6 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Finds and checks the methods with {@link Locked}, {@link LeaderOnly} and {@link ClusterScheduled} in all beans, and
@@ -78,7 +76,7 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
     AnnotatedMethods(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
         this.attributes = new Attributes(beans);
-        this.calls = new LeasedCalls(beans, new CurrentLease(leaderOnly));
+        this.calls = new LeasedCalls(beans, new ThreadLeases(leaderOnly));
     }
 
     LeasedCalls calls() {
@@ -177,9 +175,7 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
             return bean;
         }
         calls.fence(bean);
-        if (AsyncMethod.HAS_REACTIVE_TRANSACTIONS && bean instanceof Advised proxy && !proxy.isFrozen()) {
-            ReactiveTransactions.addTo(proxy, beans);
-        }
+        calls.checkReactiveCommits(bean);
         Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
         Set<Method> annotated = new HashSet<>(of(type));
         if (Proxy.isProxyClass(bean.getClass())) {
@@ -221,7 +217,6 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
 
     private List<MethodInterceptor> interceptors(Class<?> type, Method method) {
         List<MethodInterceptor> interceptors = new ArrayList<>();
-        boolean isBlocking = ResultKind.of(method) == ResultKind.BLOCKING;
         if (MethodRules.isGuarded(method)) {
             requireClient();
         }
@@ -233,16 +228,11 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
             }
             LeaderOnlyWork work = leaderOnly.computeIfAbsent(name, same -> new LeaderOnlyWork());
             work.add(method);
-            AsyncLeaderOnly async = new AsyncLeaderOnly(work, SingletonSupplier.of(() -> beans.getBean(Quorate.class)));
-            interceptors.add(
-                    isBlocking
-                            ? new LeaderOnlyMethod(method, work, calls)
-                            : AsyncMethod.of(method, async, calls.current(), beans));
+            interceptors.add(calls.leaderOnly(method, work));
         }
         Locked locked = AnnotatedElementUtils.findMergedAnnotation(method, Locked.class);
         if (locked != null) {
-            LockedMethod guard = new LockedMethod(locked, method, type, attributes, calls);
-            interceptors.add(isBlocking ? guard : AsyncMethod.of(method, guard::runAsync, calls.current(), beans));
+            interceptors.add(calls.locked(locked, method, type, attributes));
         }
         return interceptors;
     }

@@ -24,7 +24,7 @@ import org.springframework.util.ClassUtils;
 record AsyncCall(
         Method method,
         @Nullable Object[] arguments,
-        CurrentLease current,
+        ThreadLeases current,
         List<AsyncWork> outer,
         BiFunction<Object, List<AsyncWork>, CompletionStage<?>> toStage,
         boolean inReactiveTransaction) {
@@ -36,7 +36,7 @@ record AsyncCall(
         Object invoke() throws Throwable;
     }
 
-    static AsyncCall ofFuture(Method method, @Nullable Object[] arguments, CurrentLease current) {
+    static AsyncCall ofFuture(Method method, @Nullable Object[] arguments, ThreadLeases current) {
         return new AsyncCall(
                 method,
                 arguments,

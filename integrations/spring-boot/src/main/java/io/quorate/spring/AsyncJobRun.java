@@ -18,7 +18,7 @@ final class AsyncJobRun {
     private AsyncJobRun() {}
 
     /** Calls the method in the run of this thread, and throws as {@link ObservedMethod#call} does. */
-    static void call(ObservedMethod target, @Nullable Object[] arguments, CurrentLease current) {
+    static void call(ObservedMethod target, @Nullable Object[] arguments, ThreadLeases current) {
         Method method = target.method();
         target.observe((invocable, observation) -> {
             AsyncCall call = ResultKind.of(method).isReactive()

@@ -19,7 +19,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.function.SingletonSupplier;
 
 /** Intercepts a guarded method that returns a future or a {@code Mono}, or suspends. Never blocks the caller. */
-record AsyncMethod(Method method, LeaseSource source, CurrentLease current, Supplier<List<TaskDecorator>> decorators)
+record AsyncMethod(Method method, LeaseSource source, ThreadLeases current, Supplier<List<TaskDecorator>> decorators)
         implements MethodInterceptor {
 
     private static final boolean HAS_TRANSACTIONS =
@@ -39,7 +39,7 @@ record AsyncMethod(Method method, LeaseSource source, CurrentLease current, Supp
         CompletableFuture<@Nullable Object> run(AsyncCall call, MethodInvocation invocation, Executor callerContext);
     }
 
-    static AsyncMethod of(Method method, LeaseSource source, CurrentLease current, ListableBeanFactory beans) {
+    static AsyncMethod of(Method method, LeaseSource source, ThreadLeases current, ListableBeanFactory beans) {
         return new AsyncMethod(
                 method,
                 source,

@@ -41,7 +41,7 @@ final class BuildTimeSwitches implements BeanFactoryInitializationAotProcessor {
                         name,
                         byDefault,
                         isOn(environment, name, byDefault)));
-        if (ImportMarker.all(environment).isEmpty()) {
+        if (ImportConfiguration.locations(environment).isEmpty()) {
             checks.addStatement("$T.requireNoImport(environment)", getClass());
         }
         return (generation, code) -> code.addInitializer(generation
@@ -91,10 +91,10 @@ final class BuildTimeSwitches implements BeanFactoryInitializationAotProcessor {
 
     /** Called by the generated code if the application was built without the beans for imports. */
     static void requireNoImport(ConfigurableEnvironment environment) {
-        List<ImportMarker> imports = ImportMarker.all(environment);
+        List<String> imports = ImportConfiguration.locations(environment);
         if (!imports.isEmpty()) {
             throw new StartException(
-                    "The import " + imports.get(0).location()
+                    "The import " + imports.get(0)
                             + " has no effect, because Spring's AOT processing saw no quorate: import.",
                     "Build the application again with this spring.config.import. The build needs no backend.",
                     null);

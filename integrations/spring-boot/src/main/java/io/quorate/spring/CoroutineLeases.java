@@ -22,10 +22,10 @@ final class CoroutineLeases extends AbstractCoroutineContextElement implements T
 
     private final AsyncWork work;
     private final List<AsyncWork> around;
-    private final CurrentLease current;
+    private final ThreadLeases current;
     private final Set<Job> running = ConcurrentHashMap.newKeySet();
 
-    private CoroutineLeases(AsyncWork work, List<AsyncWork> around, CurrentLease current) {
+    private CoroutineLeases(AsyncWork work, List<AsyncWork> around, ThreadLeases current) {
         super(KEY);
         this.work = work;
         this.around = around;
@@ -33,7 +33,7 @@ final class CoroutineLeases extends AbstractCoroutineContextElement implements T
     }
 
     /** Replaces the continuation among the arguments. Spring takes only its context, and begins a new coroutine. */
-    static void addTo(@Nullable Object[] arguments, AsyncWork work, List<AsyncWork> around, CurrentLease current) {
+    static void addTo(@Nullable Object[] arguments, AsyncWork work, List<AsyncWork> around, ThreadLeases current) {
         int last = arguments.length - 1;
         CoroutineContext leases = new CoroutineLeases(work, around, current);
         arguments[last] = new ContextOnly(

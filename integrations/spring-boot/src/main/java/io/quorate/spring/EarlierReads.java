@@ -19,10 +19,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class EarlierReads {
 
-    private final boolean hasJdbc = LeasedCalls.isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
-    private final boolean hasJpa = LeasedCalls.isPresent("org.springframework.orm.jpa.EntityManagerHolder");
-    private final boolean hasHibernate = hasJpa && LeasedCalls.isPresent("org.hibernate.Session");
-    private final boolean hasMyBatis = LeasedCalls.isPresent("org.mybatis.spring.SqlSessionHolder");
+    private final boolean hasJdbc = Transactions.isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
+    private final boolean hasJpa = Transactions.isPresent("org.springframework.orm.jpa.EntityManagerHolder");
+    private final boolean hasHibernate = hasJpa && Transactions.isPresent("org.hibernate.Session");
+    private final boolean hasMyBatis = Transactions.isPresent("org.mybatis.spring.SqlSessionHolder");
 
     /** Called before the thread waits for a lock. */
     void beforeLock(Method method) {
@@ -45,8 +45,8 @@ final class EarlierReads {
 
     /** Runs a method that has its lock. */
     @Nullable
-    Object guard(Method method, CurrentLease.Hold hold, Joinpoint call) throws Throwable {
-        return hasHibernate ? new EntityGuard(method, hold).run(call) : call.proceed();
+    Object guard(Method method, LoadHistory history, Joinpoint call) throws Throwable {
+        return hasHibernate ? new EntityGuard(method, history).run(call) : call.proceed();
     }
 
     /** Throws if a running method has changed an earlier read. */

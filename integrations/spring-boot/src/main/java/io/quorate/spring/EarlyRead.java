@@ -150,7 +150,7 @@ final class EarlyRead {
         String connection = properties
                 .map(client -> client.uri() + client.namespace() + database)
                 .orElse("");
-        for (String name : PlaceholderUse.names(connection)) {
+        for (String name : Lookups.placeholdersIn(connection)) {
             if (marker.location().allows(RecordingSource.canonical(name))) {
                 throw new StartException(
                         "Quorate needs " + name + " to connect, so the import " + marker.location() + " cannot set it.",

@@ -34,15 +34,15 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class EntityGuard {
 
     private final Method method;
-    private final CurrentLease.Hold hold;
+    private final LoadHistory history;
     private final IdentityHashMap<Object, EntitySnapshot> snapshots = new IdentityHashMap<>();
     private final List<Session> sessions = new ArrayList<>();
     private final Set<Object> changed = Collections.newSetFromMap(new IdentityHashMap<>());
     private @Nullable StaleReadException refusal;
 
-    EntityGuard(Method method, CurrentLease.Hold hold) {
+    EntityGuard(Method method, LoadHistory history) {
         this.method = method;
-        this.hold = hold;
+        this.history = history;
     }
 
     static boolean canWatch(EntityManagerHolder holder) {
@@ -92,7 +92,7 @@ final class EntityGuard {
         HibernateEvents.listenTo(session.getSessionFactory());
         Map<Class<?>, ManagedType<?>> types = new HashMap<>();
         entities.getMetamodel().getManagedTypes().forEach(type -> types.put(type.getJavaType(), type));
-        Predicate<Object> readBeforeLock = hold.readBeforeLock();
+        Predicate<Object> readBeforeLock = history.readBeforeLock();
         for (Object entity : entitiesOf(session)) {
             if (types.get(entity.getClass()) instanceof EntityType<?> type
                     && !type.hasVersionAttribute()
@@ -139,7 +139,7 @@ final class EntityGuard {
 
     void refreshed(Object entity) {
         if (snapshots.remove(entity) != null) {
-            hold.readAgain(entity);
+            history.readAgain(entity);
         }
     }
 

@@ -40,8 +40,8 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
             Set<String> all = new HashSet<>(some);
             Lookups named = new Lookups();
             for (List<String> added = List.copyOf(some); !added.isEmpty(); ) {
-                added.forEach(part ->
-                        PlaceholderUse.names(properties.getOrDefault(part, "")).forEach(named::add));
+                added.forEach(part -> Lookups.placeholdersIn(properties.getOrDefault(part, ""))
+                        .forEach(named::add));
                 added = properties.keySet().stream()
                         .filter(named::find)
                         .filter(all::add)

@@ -4,6 +4,7 @@ import io.quorate.Quorate;
 import io.quorate.internal.EscapingLogger;
 import jakarta.validation.ValidationException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.ObjectProvider;
@@ -38,6 +39,25 @@ class ImportConfiguration {
     private static final String IMPORTS = "quorateConfigImports";
     private static final String WEB_SERVER = "org.springframework.boot.web.server.WebServerFactory";
 
+    /** Returns the locations of the application's imports. */
+    static List<String> locations(ConfigurableEnvironment environment) {
+        return ImportMarker.all(environment).stream()
+                .map(marker -> marker.location().toString())
+                .toList();
+    }
+
+    /** Fails if the application needs an import, but has none of these beans because Quorate is switched off. */
+    static void refuseIgnoredImports(ConfigurableApplicationContext context) {
+        for (ImportMarker marker : ImportMarker.all(context.getEnvironment())) {
+            if (marker.location().isRequired() && context.getBeanNamesForType(ConfigImports.class).length == 0) {
+                throw new StartException(
+                        "The import " + marker.location() + " has no effect, because Quorate is switched off.",
+                        "Remove quorate.enabled=false, or put optional: before the import.",
+                        null);
+            }
+        }
+    }
+
     @Bean(IMPORTS)
     ConfigImports quorateConfigImports(
             Quorate quorate,
@@ -50,9 +70,9 @@ class ImportConfiguration {
         PropertyUses uses = new PropertyUses(
                 context.getBeanFactory(),
                 constraints.stream().map(Constraints::validator).toList(),
-                refresh);
+                refresh.map(updates -> updates::mayRebind));
         ConfigImports imports = new ConfigImports(context, uses, refresh);
-        imports.load(quorate, properties.operationTimeout(), ConfigWatchers.healthCheckOf(context));
+        imports.load(quorate, properties.operationTimeout(), RolloutHealth.checkOf(context));
         guard.reportTo(uses::addResolved);
         return imports;
     }

@@ -17,7 +17,7 @@ import org.springframework.util.MultiValueMap;
 /** One element of {@code spring.config.import}, such as {@code quorate:prices?prefix=shop}. */
 final class ImportLocation {
 
-    static final String SCHEME = "quorate:";
+    static final String SCHEME = RecordingSource.IMPORT;
 
     private static final String PREFIX = "prefix";
     private static final String ALLOW = "allow";

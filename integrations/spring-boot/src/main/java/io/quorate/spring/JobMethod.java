@@ -25,7 +25,7 @@ final class JobMethod {
 
     private final String beanName;
     private final ObservedMethod target;
-    private final CurrentLease current;
+    private final ThreadLeases current;
     private final ScheduledJob.Builder builder;
     private final ScheduledTask listing;
     private final Supplier<List<String>> settings;
@@ -37,7 +37,7 @@ final class JobMethod {
             String beanName,
             ObservedMethod target,
             Attributes attributes,
-            CurrentLease current) {
+            ThreadLeases current) {
         this.beanName = beanName;
         this.target = target;
         this.current = current;
@@ -116,7 +116,7 @@ final class JobMethod {
     }
 
     private void run(JobRun run) throws Exception {
-        CurrentLease.Hold hold = current.hold(run, null);
+        ThreadLeases.Hold hold = current.hold(run, null);
         try {
             // Spring's task records the outcome for the actuator.
             listing.getTask().getRunnable().run();
@@ -137,13 +137,7 @@ final class JobMethod {
 
         @Override
         public void run() {
-            Object[] arguments = new Object[target.method().getParameterCount()];
-            LeasedCalls.pass(current.leadership(), target.method(), arguments);
-            if (ResultKind.of(target.method()) == ResultKind.BLOCKING) {
-                target.call(arguments);
-            } else {
-                AsyncJobRun.call(target, arguments, current);
-            }
+            target.callAsJob(current);
         }
 
         @Override

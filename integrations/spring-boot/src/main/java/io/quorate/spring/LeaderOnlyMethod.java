@@ -18,7 +18,7 @@ record LeaderOnlyMethod(Method method, LeaderOnlyWork work, LeasedCalls calls) i
             return null;
         }
         Thread thread = Thread.currentThread();
-        CurrentLease.Hold hold = calls.current().hold(term.get(), null);
+        ThreadLeases.Hold hold = calls.current().hold(term.get(), null);
         boolean failed = true;
         try {
             Object result = LeasedCalls.proceed(call, method, term.get());

@@ -1,11 +1,14 @@
 package io.quorate.spring;
 
+import io.quorate.Quorate;
 import io.quorate.job.JobRun;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import java.lang.reflect.Method;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
@@ -13,17 +16,20 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.target.EmptyTargetSource;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Connects the lease of a call to its parameters, and to transactions if the application has them. */
 final class LeasedCalls {
 
-    private final CurrentLease current;
+    private final ListableBeanFactory beans;
+    private final ThreadLeases current;
     private final @Nullable Transactions transactions;
 
-    LeasedCalls(ListableBeanFactory beans, CurrentLease current) {
+    LeasedCalls(ListableBeanFactory beans, ThreadLeases current) {
+        this.beans = beans;
         this.current = current;
         transactions = isPresent("org.springframework.transaction.TransactionManager")
-                ? new Transactions(beans, current)
+                ? new Transactions(beans, current::all)
                 : null;
     }
 
@@ -51,8 +57,25 @@ final class LeasedCalls {
         }
     }
 
-    CurrentLease current() {
+    ThreadLeases current() {
         return current;
+    }
+
+    /** Returns the interceptor of a {@link Locked} method of a class. Throws if an attribute is not valid. */
+    MethodInterceptor locked(Locked annotation, Method method, Class<?> type, Attributes attributes) {
+        LockedMethod guard = new LockedMethod(annotation, method, type, attributes, this);
+        return ResultKind.of(method) == ResultKind.BLOCKING
+                ? guard
+                : AsyncMethod.of(method, guard::runAsync, current, beans);
+    }
+
+    /** Returns the interceptor of a {@link LeaderOnly} method. */
+    MethodInterceptor leaderOnly(Method method, LeaderOnlyWork work) {
+        if (ResultKind.of(method) == ResultKind.BLOCKING) {
+            return new LeaderOnlyMethod(method, work, this);
+        }
+        Supplier<Quorate> client = SingletonSupplier.of(() -> beans.getBean(Quorate.class));
+        return AsyncMethod.of(method, new AsyncLeaderOnly(work, client), current, beans);
     }
 
     /** Called before a thread waits for the lock of a method. */
@@ -64,13 +87,13 @@ final class LeasedCalls {
 
     /** Runs a method that has its lock. */
     @Nullable
-    Object proceedLocked(MethodInvocation call, Method method, CurrentLease.Hold hold) throws Throwable {
+    Object proceedLocked(MethodInvocation call, Method method, ThreadLeases.Hold hold) throws Throwable {
         pass(hold.lease(), method, call.getArguments());
-        return transactions == null ? call.proceed() : transactions.reads().guard(method, hold, call);
+        return transactions == null ? call.proceed() : transactions.guard(method, hold, call);
     }
 
     /** Called when a method has ended. Runs the release after the caller's transaction, or at once if there is none. */
-    void afterTransaction(Method method, CurrentLease.Hold hold, Runnable release) {
+    void afterTransaction(Method method, ThreadLeases.Hold hold, Runnable release) {
         hold.methodReturned();
         if (transactions == null || !transactions.defer(method, release)) {
             release.run();
@@ -81,6 +104,13 @@ final class LeasedCalls {
     void fence(Object bean) {
         if (transactions != null) {
             transactions.fence(bean);
+        }
+    }
+
+    /** Checks the leases before each reactive commit, if the bean is a transactional proxy. */
+    void checkReactiveCommits(Object bean) {
+        if (AsyncMethod.HAS_REACTIVE_TRANSACTIONS && bean instanceof Advised proxy && !proxy.isFrozen()) {
+            ReactiveTransactions.addTo(proxy, beans);
         }
     }
 

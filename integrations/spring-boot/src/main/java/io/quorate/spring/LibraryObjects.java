@@ -26,6 +26,8 @@ import org.springframework.util.unit.DataSize;
  */
 final class LibraryObjects extends AbstractBindHandler {
 
+    private static final int MAX_NESTING = 16;
+
     private final CodeOrigin application;
     private final PropertyUse.Findings findings;
     private boolean hasDropped;
@@ -130,7 +132,7 @@ final class LibraryObjects extends AbstractBindHandler {
     private static Class<?> elementOf(ResolvableType type) {
         ResolvableType element = type;
         // The limit ends the search in a type that contains itself.
-        for (int depth = 0; depth < ImportValues.MAX_DEPTH; depth++) {
+        for (int depth = 0; depth < MAX_NESTING; depth++) {
             if (element.isArray()) {
                 element = element.getComponentType();
             } else if (isList(element)) {

@@ -78,11 +78,13 @@ final class LockedMethod implements MethodInterceptor {
                     + Stream.of(parameters).map(Class::getSimpleName).collect(Collectors.joining(", ", "(", ")")));
         }
         Assert.isTrue(
-                !MethodRules.isGuarded(found),
+                !AnnotatedElementUtils.hasAnnotation(found, Locked.class)
+                        && !AnnotatedElementUtils.hasAnnotation(found, LeaderOnly.class),
                 "the fallback runs unguarded; name a method without @Locked and @LeaderOnly");
         for (Class<? extends Annotation> caching : List.of(Cacheable.class, CachePut.class, Caching.class)) {
             Assert.isTrue(
-                    !MethodRules.has(method, caching) && !AnnotatedElementUtils.hasAnnotation(type, caching),
+                    !AnnotatedElementUtils.hasAnnotation(method, caching)
+                            && !AnnotatedElementUtils.hasAnnotation(type, caching),
                     "the cache would keep the answer of the fallback; catch LockBusyException in the caller instead");
         }
         return found;
@@ -103,7 +105,7 @@ final class LockedMethod implements MethodInterceptor {
             return busy(call, name);
         }
         LockLease lease = (LockLease) held.get();
-        CurrentLease.Hold hold = calls.current().hold(lease, key);
+        ThreadLeases.Hold hold = calls.current().hold(lease, key);
         try {
             return calls.proceedLocked(call, method, hold);
         } finally {

@@ -22,6 +22,7 @@ import org.springframework.core.env.Environment;
 /** Checks and applies {@code logging.level}, which Spring Boot reads before the imports and without a bean. */
 record LogLevels() implements PropertyUse {
 
+    private static final int MAX_BYTES = 1_000_000;
     private static final int BYTES_OF_LOGGER = 100;
     private static final Bindable<Map<String, List<String>>> GROUPS = Bindable.of(ResolvableType.forClassWithGenerics(
             Map.class,
@@ -31,7 +32,7 @@ record LogLevels() implements PropertyUse {
     @Override
     public List<String> tryWith(ConfigurableEnvironment environment, Findings findings) {
         try {
-            return sizeOfLoggers(environment) <= ImportValues.MAX_TOTAL
+            return sizeOfLoggers(environment) <= MAX_BYTES
                     ? List.of()
                     : List.of("logging.level: the names of the loggers are too many or have too many parts");
         } catch (BindException e) {

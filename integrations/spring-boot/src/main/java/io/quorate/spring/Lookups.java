@@ -1,7 +1,9 @@
 package io.quorate.spring;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /**
@@ -12,9 +14,15 @@ final class Lookups {
 
     private static final int MAX_NAMES = 20_000;
     private static final int MAX_LENGTH = 256;
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:${}]+)");
 
     private final Set<String> exact = ConcurrentHashMap.newKeySet();
     private final Set<ConfigurationPropertyName> relaxed = ConcurrentHashMap.newKeySet();
+
+    /** Returns the names in the placeholders of a string. */
+    static List<String> placeholdersIn(String text) {
+        return PLACEHOLDER.matcher(text).results().map(name -> name.group(1)).toList();
+    }
 
     void add(String name) {
         boolean fits = name.length() <= MAX_LENGTH && exact.size() < MAX_NAMES;

@@ -11,8 +11,6 @@ import io.quorate.spring.QuorateProperties.Start;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -127,17 +125,5 @@ class MemberConfiguration {
     @Bean(destroyMethod = "close")
     Backend quorateBackend(EnsembleMember member) {
         return member.backend();
-    }
-
-    @Bean
-    CachedHealth.Details quorateMemberHealth(EnsembleMember member) {
-        return () -> {
-            Map<String, Object> details = new LinkedHashMap<>();
-            details.put("ready", member.isReady());
-            long age = member.metrics().getBackupAgeSeconds();
-            details.put("backupAge", age < 0 ? "no backup" : Durations.format(Duration.ofSeconds(age)));
-            member.status().alert().ifPresent(alert -> details.put("alert", alert));
-            return details;
-        };
     }
 }

@@ -24,7 +24,7 @@ final class Monos {
     /** Returns a {@code Mono} that makes one call for each subscription, and cancels it with the subscription. */
     static Object perSubscription(
             Method method,
-            CurrentLease current,
+            ThreadLeases current,
             Supplier<MethodInvocation> copies,
             BiFunction<AsyncCall, MethodInvocation, CompletableFuture<@Nullable Object>> run) {
         return Mono.deferContextual(context -> {
@@ -34,12 +34,12 @@ final class Monos {
     }
 
     /** Returns a call that has no subscriber but its job. */
-    static AsyncCall ofJob(Method method, @Nullable Object[] arguments, CurrentLease current, Observation observation) {
+    static AsyncCall ofJob(Method method, @Nullable Object[] arguments, ThreadLeases current, Observation observation) {
         return call(method, arguments, current, Context.of(OBSERVATION, observation));
     }
 
     private static AsyncCall call(
-            Method method, @Nullable Object[] arguments, CurrentLease current, ContextView context) {
+            Method method, @Nullable Object[] arguments, ThreadLeases current, ContextView context) {
         return new AsyncCall(
                 method,
                 arguments,

@@ -23,6 +23,17 @@ record ObservedMethod(Object bean, Method method, BeanFactory beans) {
         observe((invocable, observation) -> ReflectionUtils.invokeMethod(invocable, bean, arguments));
     }
 
+    /** Calls the method in the job's run on this thread, and waits for an asynchronous result. */
+    void callAsJob(ThreadLeases current) {
+        Object[] arguments = new Object[method.getParameterCount()];
+        LeasedCalls.pass(current.leadership(), method, arguments);
+        if (ResultKind.of(method) == ResultKind.BLOCKING) {
+            call(arguments);
+        } else {
+            AsyncJobRun.call(this, arguments, current);
+        }
+    }
+
     /** Observes a call, which receives the method as the bean's proxy has it. */
     void observe(BiConsumer<Method, Observation> call) {
         Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());

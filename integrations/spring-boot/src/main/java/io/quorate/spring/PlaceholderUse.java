@@ -4,7 +4,6 @@ import io.quorate.config.Secret;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.springframework.beans.ConversionNotSupportedException;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -34,7 +33,6 @@ record PlaceholderUse(
     static final String CODE = "the value is no literal, and Spring would run it as code";
 
     private static final String EXPRESSION = "#{";
-    private static final Pattern NAME = Pattern.compile("\\$\\{([^:${}]+)");
 
     @Override
     public List<String> tryWith(ConfigurableEnvironment environment, Findings findings) {
@@ -98,10 +96,6 @@ record PlaceholderUse(
 
     /** Names the properties without their defaults, which may be secrets. */
     static String namesIn(String text) {
-        return String.join(", ", names(text));
-    }
-
-    static List<String> names(String text) {
-        return NAME.matcher(text).results().map(name -> name.group(1)).toList();
+        return String.join(", ", Lookups.placeholdersIn(text));
     }
 }

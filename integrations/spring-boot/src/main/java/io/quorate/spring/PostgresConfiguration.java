@@ -121,7 +121,7 @@ class PostgresConfiguration {
             return new TransactionFence(PostgresFence.of(quorate), dataSource);
         } catch (IllegalArgumentException e) {
             if (OtherDatabase.of(dataSource).filter(OtherDatabase::isInMemory).isPresent()) {
-                return new TransactionFence(dataSource, (connection, lease) -> lease.ensureHeld());
+                return TransactionFence.checkedByClient(dataSource);
             }
             throw new StartException(
                     "The application uses a TransactionFence, but the backend of Quorate is not PostgreSQL.",

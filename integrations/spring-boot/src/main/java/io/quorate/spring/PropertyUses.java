@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -62,7 +63,7 @@ final class PropertyUses {
 
     private final ConfigurableListableBeanFactory beans;
     private final List<Validator> constraints;
-    private final Optional<ConfigImports.Refresh> refresh;
+    private final Optional<BiPredicate<String, Class<?>>> mayRebind;
     private final ApplicationConversionService conversion = new ApplicationConversionService();
     private final List<PropertyUse> uses = new CopyOnWriteArrayList<>(List.of(new LogLevels()));
     private final Map<String, Class<?>> declaredTypes = new LinkedHashMap<>();
@@ -77,13 +78,14 @@ final class PropertyUses {
      * Reads the bean definitions.
      *
      * @param constraints checks the constraints of a bean with {@code @Validated}
-     * @param refresh empty without Spring Cloud Context
+     * @param mayRebind whether a refresh may bind the bean of a name and a class again; empty without Spring Cloud
+     *     Context
      */
     PropertyUses(
             ConfigurableListableBeanFactory beans,
             List<Validator> constraints,
-            Optional<ConfigImports.Refresh> refresh) {
-        this.refresh = refresh;
+            Optional<BiPredicate<String, Class<?>>> mayRebind) {
+        this.mayRebind = mayRebind;
         this.beans = beans;
         this.constraints = constraints;
         ApplicationConversionService.addBeans(conversion, beans, ConfigurationPropertiesBinding.VALUE);
@@ -163,7 +165,7 @@ final class PropertyUses {
     }
 
     private void add(String name, Class<?> type, RootBeanDefinition definition) {
-        boolean isRefreshed = refresh.isPresent() && isInRefreshScope(beans, name);
+        boolean isRefreshed = mayRebind.isPresent() && isInRefreshScope(beans, name);
         if (isRefreshed) {
             inRefreshScope.add(name);
         }
@@ -190,9 +192,9 @@ final class PropertyUses {
                     ? Bindable.of(type).withBindMethod(BindMethod.VALUE_OBJECT)
                     : isOwn ? Bindable.ofInstance(blank(type)) : Bindable.of(type);
             Reader reader = ofValues;
-            if (refresh.isPresent() && definition.isSingleton()) {
+            if (mayRebind.isPresent() && definition.isSingleton()) {
                 // A library may have copied its properties at startup, as a pool or the web server does.
-                boolean rebinds = !isValueObject && refresh.get().mayRebind(name, type);
+                boolean rebinds = !isValueObject && mayRebind.get().test(name, type);
                 boolean follows = (rebinds && isOwn) || annotation.prefix().equals(BREAKERS);
                 reader = new Reader(Optional.of(name).filter(any -> rebinds), reader.isNeededAtStart(), follows);
             }

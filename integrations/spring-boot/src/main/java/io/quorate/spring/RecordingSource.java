@@ -24,7 +24,13 @@ import org.springframework.core.env.PropertySource;
  */
 final class RecordingSource extends MapPropertySource {
 
+    /** Begins the location of an import, which is also the name of the source with its values. */
+    static final String IMPORT = "quorate:";
+
+    /** Precedes that location in the name of the source that records the lookups of the beans. */
     static final String LOOKUPS = "lookups for ";
+
+    /** Precedes that location in the name of the source that records the lookups before any bean exists. */
     static final String POSITION = "position of ";
 
     private final Consumer<String> lookups;
@@ -64,8 +70,8 @@ final class RecordingSource extends MapPropertySource {
         MutablePropertySources sources = new MutablePropertySources();
         for (PropertySource<?> source : environment.getPropertySources()) {
             if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)
-                    && !source.getName().startsWith(LOOKUPS + ImportLocation.SCHEME)
-                    && !source.getName().startsWith(POSITION + ImportLocation.SCHEME)) {
+                    && !source.getName().startsWith(LOOKUPS + IMPORT)
+                    && !source.getName().startsWith(POSITION + IMPORT)) {
                 sources.addLast(isImport(source) ? imports.apply(source) : source);
             }
         }
@@ -95,7 +101,7 @@ final class RecordingSource extends MapPropertySource {
     }
 
     private static boolean isImport(PropertySource<?> source) {
-        return source.getName().startsWith(ImportLocation.SCHEME);
+        return source.getName().startsWith(IMPORT);
     }
 
     @Override

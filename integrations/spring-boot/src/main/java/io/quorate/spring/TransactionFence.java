@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.OwnershipLostException;
 import io.quorate.lease.Lease;
 import io.quorate.postgres.PostgresFence;
@@ -51,6 +52,12 @@ public final class TransactionFence {
         this.dataSource = requireNonNull(
                 dataSource instanceof TransactionAwareDataSourceProxy proxy ? proxy.getTargetDataSource() : dataSource,
                 "dataSource");
+    }
+
+    /** Returns the starter's substitute for the in-memory database of a test. The database checks nothing. */
+    @ForAuthors
+    public static TransactionFence checkedByClient(DataSource dataSource) {
+        return new TransactionFence(dataSource, (connection, lease) -> lease.ensureHeld());
     }
 
     /**

@@ -5,6 +5,8 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.Joinpoint;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -18,20 +20,25 @@ import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /** Ties the transactions of a thread to its leases. Loaded only if the application has {@code spring-tx}. */
 final class Transactions {
 
     private final ListableBeanFactory beans;
-    private final CurrentLease current;
+    private final Supplier<List<Lease>> leasesOfThread;
     private final OpenTransactions open = new OpenTransactions();
     private final EarlierReads reads = new EarlierReads();
     private final AnnotationTransactionAttributeSource annotations = new AnnotationTransactionAttributeSource(false);
 
-    Transactions(ListableBeanFactory beans, CurrentLease current) {
+    Transactions(ListableBeanFactory beans, Supplier<List<Lease>> leasesOfThread) {
         this.beans = beans;
-        this.current = current;
+        this.leasesOfThread = leasesOfThread;
+    }
+
+    static boolean isPresent(String className) {
+        return ClassUtils.isPresent(className, Transactions.class.getClassLoader());
     }
 
     static boolean isBegunBy(Advisor advisor) {
@@ -46,8 +53,10 @@ final class Transactions {
         reads.beforeLock(method);
     }
 
-    EarlierReads reads() {
-        return reads;
+    /** Runs a method that has its lock, and refuses its changes to entities that were read before the lock. */
+    @Nullable
+    Object guard(Method method, LoadHistory history, Joinpoint call) throws Throwable {
+        return reads.guard(method, history, call);
     }
 
     /** Runs an action after the caller's transaction. Returns false if the method took part in none. */
@@ -82,14 +91,14 @@ final class Transactions {
     void fence(Object bean) {
         if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager) {
             List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-            if (listeners.stream().noneMatch(each -> each instanceof CommitCheck check && check.current() == current)) {
-                boolean hasPostgres = LeasedCalls.isPresent("io.quorate.postgres.PostgresFence")
-                        && LeasedCalls.isPresent("org.springframework.jdbc.datasource.DataSourceUtils");
+            if (listeners.stream().noneMatch(each -> each instanceof CommitCheck check && check.open() == open)) {
+                boolean hasPostgres = isPresent("io.quorate.postgres.PostgresFence")
+                        && isPresent("org.springframework.jdbc.datasource.DataSourceUtils");
                 listeners.add(new CommitCheck(
                         manager,
                         open,
                         reads,
-                        current,
+                        leasesOfThread,
                         hasPostgres ? new AutomaticFence(beans, manager)::protect : leases -> {}));
                 manager.setTransactionExecutionListeners(listeners);
             }
@@ -101,7 +110,7 @@ final class Transactions {
             Object manager,
             OpenTransactions open,
             EarlierReads reads,
-            CurrentLease current,
+            Supplier<List<Lease>> leasesOfThread,
             Consumer<List<Lease>> fence)
             implements TransactionExecutionListener {
 
@@ -125,7 +134,7 @@ final class Transactions {
         /** Runs after all synchronizations. If it throws, the manager rolls back. */
         @Override
         public void beforeCommit(TransactionExecution transaction) {
-            List<Lease> leases = current.all();
+            List<Lease> leases = leasesOfThread.get();
             if (!leases.isEmpty() && transaction.isNewTransaction() && !transaction.isReadOnly()) {
                 reads.beforeCommit();
                 leases.forEach(Lease::ensureHeld);

@@ -80,7 +80,8 @@ final class AnnotatedBeansTest {
             Advised proxy = (Advised) initialize(initialize(bean));
             assertThat(((Repository) proxy).save(null)).isInstanceOf(LockLease.class);
             assertThat(proxy.getAdvisors())
-                    .filteredOn(each -> each.getAdvice() instanceof LockedMethod)
+                    .filteredOn(
+                            each -> each.getAdvice().getClass().getSimpleName().equals("LockedMethod"))
                     .hasSize(1);
         }
         assertThat(initialize(new Store())).isInstanceOf(Store.class);
@@ -175,7 +176,7 @@ final class AnnotatedBeansTest {
         application.refresh();
         ProxyFactory secured = new ProxyFactory(new Store());
         secured.addAdvice((MethodInterceptor) call -> {
-            assertThat(application.current().all()).isEmpty();
+            assertThatThrownBy(application.current()::lock).hasMessageContaining("no @Locked");
             return call.proceed();
         });
 

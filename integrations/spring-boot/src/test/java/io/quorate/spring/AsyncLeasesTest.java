@@ -81,7 +81,7 @@ final class AsyncLeasesTest {
     private final VirtualClient client = ensemble.client("shop");
     private final BareApplication application = new BareApplication(Orders.class, Decorator.class).startedOn(client);
     private final Orders orders = application.getBean(Orders.class);
-    private final CurrentLease current = application.current();
+    private final ThreadLeases current = application.current();
     private final DistributedLock lock = ensemble.client("other").quorate().lock("a");
     private final CompletableFuture<String> work = new CompletableFuture<>();
 

@@ -1,22 +1,20 @@
 package io.quorate.spring;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateListener;
 import io.quorate.embedded.testing.VirtualClient;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.ScheduledJob;
-import io.quorate.spi.Backend;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 import org.awaitility.Awaitility;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.MapPropertySource;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * An application with the starter's beans for the annotations, registered by hand. It starts many times faster than one
@@ -26,40 +24,32 @@ final class BareApplication extends GenericApplicationContext {
 
     static final Duration LIMIT = Duration.ofSeconds(30);
 
+    private static final List<String> CLIENT_BEANS = List.of("quorateConnectionDetails", "quorateBackend", "quorate");
+
     private final Map<String, Object> values = new HashMap<>(Map.of("quorate.uri", "embedded:"));
 
     BareApplication(Class<?>... beans) {
         getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", values));
-        QuorateAutoConfiguration starter = new QuorateAutoConfiguration();
-        Supplier<QuorateProperties> properties = SingletonSupplier.of(
+        registerBean(
+                QuorateProperties.class,
                 () -> Binder.get(getEnvironment()).bindOrCreate("quorate", QuorateProperties.class));
+        registerBean("client", ClientConfiguration.class);
+        for (String method : CLIENT_BEANS) {
+            RootBeanDefinition definition = new RootBeanDefinition();
+            definition.setFactoryBeanName("client");
+            definition.setUniqueFactoryMethodName(method);
+            definition.setAutowireMode(RootBeanDefinition.AUTOWIRE_CONSTRUCTOR);
+            definition.setDestroyMethodName(RootBeanDefinition.INFER_METHOD);
+            registerBeanDefinition(method, definition);
+        }
         AnnotatedMethods methods = new AnnotatedMethods(getBeanFactory());
         registerBean(AnnotatedMethods.class, () -> methods);
         registerBean(MissedBeans.class, MissedBeans::new);
         registerBean(
-                Backend.class,
-                () -> starter.quorateBackend(starter.quorateConnectionDetails(properties.get(), getEnvironment())),
-                definition -> definition.setDestroyMethodName("close"));
-        registerBean(Quorate.class, () -> open(starter, properties.get()));
-        registerBean(
                 RecipeLifecycle.class,
-                () -> starter.quorateLifecycle(quorate(), getBeanFactory(), methods, properties.get()));
+                () -> new RecipeLifecycle(quorate(), getBeanFactory(), methods, getBean(QuorateProperties.class)));
         for (Class<?> bean : beans) {
             registerBean(bean);
-        }
-    }
-
-    private Quorate open(QuorateAutoConfiguration starter, QuorateProperties properties) {
-        try {
-            return starter.quorate(
-                    getBean(Backend.class),
-                    properties,
-                    getEnvironment(),
-                    this,
-                    getBeanProvider(QuorateBuilderCustomizer.class),
-                    getBeanProvider(QuorateListener.class));
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
         }
     }
 
@@ -75,8 +65,7 @@ final class BareApplication extends GenericApplicationContext {
 
     /** Starts in virtual time, which suits neither jobs nor blocking {@link Locked} methods. */
     BareApplication startedOn(VirtualClient client) {
-        removeBeanDefinition(Backend.class.getName());
-        removeBeanDefinition(Quorate.class.getName());
+        CLIENT_BEANS.forEach(this::removeBeanDefinition);
         Duration timeout = Binder.get(getEnvironment())
                 .bindOrCreate("quorate", QuorateProperties.class)
                 .sessionTimeout();
@@ -89,7 +78,7 @@ final class BareApplication extends GenericApplicationContext {
         return getBean(Quorate.class);
     }
 
-    CurrentLease current() {
+    ThreadLeases current() {
         return getBean(AnnotatedMethods.class).calls().current();
     }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import reactor.core.publisher.Mono;
 
@@ -48,7 +49,7 @@ final class OptionalLibrariesTest {
         @Override
         public String get() {
             try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
-                boolean hasReactor = LeasedCalls.isPresent("reactor.core.publisher.Mono");
+                boolean hasReactor = ClassUtils.isPresent("reactor.core.publisher.Mono", null);
                 TestPropertyValues.of("quorate.uri=embedded:").applyTo(context);
                 context.register(Application.class, Orders.class);
                 if (hasReactor) {

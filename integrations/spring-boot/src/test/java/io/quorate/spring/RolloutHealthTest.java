@@ -200,7 +200,7 @@ final class RolloutHealthTest extends ImportFixture {
     @Test
     void thereIsNoHealthCheckWithoutActuator() {
         application()
-                .run(shop -> assertThat(ConfigWatchers.healthCheckOf(shop.getSourceApplicationContext()))
+                .run(shop -> assertThat(RolloutHealth.checkOf(shop.getSourceApplicationContext()))
                         .isEmpty());
     }
 }
