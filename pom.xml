@@ -663,6 +663,14 @@
                   <exclude>@io.quorate.Incubating</exclude>
                   <exclude>@io.quorate.ForAuthors</exclude>
                   <exclude>io.quorate.cli</exclude>
+                  <exclude>io.quorate.spring.internal.annotations</exclude>
+                  <exclude>io.quorate.spring.internal.aot</exclude>
+                  <exclude>io.quorate.spring.internal.calls</exclude>
+                  <exclude>io.quorate.spring.internal.client</exclude>
+                  <exclude>io.quorate.spring.internal.imports</exclude>
+                  <exclude>io.quorate.spring.internal.monitoring</exclude>
+                  <exclude>io.quorate.spring.internal.transactions</exclude>
+                  <exclude>io.quorate.spring.internal.trial</exclude>
                   <exclude>io.quorate.client</exclude>
                   <exclude>io.quorate.internal</exclude>
                   <exclude>io.quorate.backup.internal</exclude>

@@ -289,6 +289,7 @@
         <configuration>
           <!-- Uses the class path, as the compiler does here. -->
           <legacyMode>true</legacyMode>
+          <excludePackageNames>io.quorate.spring.internal.*</excludePackageNames>
         </configuration>
       </plugin>
       <plugin>

@@ -1,8 +1,8 @@
 /**
- * Quorate as beans of a Spring Boot application.
+ * The annotations and beans that a Spring Boot application uses.
  *
- * <p>{@link io.quorate.spring.QuorateAutoConfiguration} creates the beans from properties that begin with
- * {@code quorate}.
+ * <p>{@link io.quorate.spring.autoconfigure.QuorateAutoConfiguration} creates the beans. The packages below
+ * {@code internal} implement them, and are no API.
  */
 @NullMarked
 package io.quorate.spring;

@@ -8,7 +8,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
 
     @Override
     protected Set<String> threadOwners() {
-        return Set.of("io.quorate.spring.MemberConfiguration");
+        return Set.of("io.quorate.spring.internal.client.MemberConfiguration");
     }
 
     @Override

@@ -21,7 +21,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** When the fence checks a lease. {@link PostgresTest} shows that the server refuses a lost one. */
+/** When the fence checks a lease. {@code PostgresTest} shows that the server refuses a lost one. */
 final class TransactionFenceTest {
 
     @AutoClose

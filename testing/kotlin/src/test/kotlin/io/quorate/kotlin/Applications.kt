@@ -1,6 +1,6 @@
 package io.quorate.kotlin
 
-import io.quorate.spring.QuorateAutoConfiguration
+import io.quorate.spring.autoconfigure.QuorateAutoConfiguration
 import java.time.Duration
 import org.awaitility.Awaitility.await
 import org.springframework.boot.WebApplicationType

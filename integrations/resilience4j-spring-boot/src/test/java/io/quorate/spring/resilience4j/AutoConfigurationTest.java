@@ -7,7 +7,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.timelimiter.TimeLimiterRegistry;
 import io.quorate.Quorate;
 import io.quorate.resilience4j.QuorateResilience4j;
-import io.quorate.spring.QuorateAutoConfiguration;
+import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
-import io.quorate.spring.QuorateAutoConfiguration;
+import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import java.io.EOFException;
 import java.net.ConnectException;
 import java.util.HashMap;

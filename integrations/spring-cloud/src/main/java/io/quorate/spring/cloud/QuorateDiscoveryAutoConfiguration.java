@@ -2,7 +2,7 @@ package io.quorate.spring.cloud;
 
 import io.quorate.Incubating;
 import io.quorate.Quorate;
-import io.quorate.spring.QuorateAutoConfiguration;
+import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

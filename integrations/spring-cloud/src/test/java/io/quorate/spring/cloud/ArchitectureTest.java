@@ -13,7 +13,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.quorate.discovery",
                 "io.quorate.internal",
                 "io.quorate.recipe",
-                "io.quorate.spring",
+                "io.quorate.spring.autoconfigure",
                 "io.quorate.spring.cloud",
                 "org.jspecify.annotations",
                 "org.slf4j",

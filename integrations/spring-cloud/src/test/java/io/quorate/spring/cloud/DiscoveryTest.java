@@ -11,7 +11,7 @@ import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.discovery.ServiceSnapshot.Instance;
 import io.quorate.embedded.testing.TestEnsemble;
 import io.quorate.spi.Backend;
-import io.quorate.spring.QuorateAutoConfiguration;
+import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;

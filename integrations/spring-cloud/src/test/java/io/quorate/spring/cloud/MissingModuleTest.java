@@ -2,7 +2,7 @@ package io.quorate.spring.cloud;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.spring.QuorateAutoConfiguration;
+import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,11 +2,13 @@ package io.quorate.spring.testing;
 
 import io.quorate.embedded.testing.TestStore;
 import io.quorate.postgres.PostgresBackend;
-import io.quorate.postgres.PostgresOptions;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
 import io.quorate.spring.QuorateConnectionDetails;
 import io.quorate.spring.QuorateDataSource;
+import io.quorate.spring.internal.client.MemberSettings;
+import io.quorate.spring.internal.client.PostgresConfiguration;
+import io.quorate.spring.internal.client.QuorateProperties;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;
@@ -17,7 +19,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.util.Assert;
@@ -36,11 +37,9 @@ final class PostgresOfTest {
             + " data source, to the URI of a test database, or to embedded: for a quorum in memory without the fence.";
 
     private final GenericApplicationContext context;
-    private final Binder binder;
 
     PostgresOfTest(GenericApplicationContext context) {
         this.context = context;
-        this.binder = Binder.get(context.getEnvironment());
     }
 
     /** Returns a new namespace in the test's PostgreSQL, or null if the test runs in memory. */
@@ -65,8 +64,7 @@ final class PostgresOfTest {
         // A variable may come from the developer's shell, so it does not show what production uses.
         boolean namesOtherBackend = !uri.value().isBlank() && !isPostgres(uri.value()) && !uri.isVariable();
         if (namesOtherBackend
-                || binder.bind("quorate.member", Bindable.mapOf(String.class, String.class))
-                        .isBound()) {
+                || MemberSettings.anyName(context.getEnvironment()).isPresent()) {
             return null;
         }
         DataSource own = context.getBeanProvider(DataSource.class).getIfUnique(() -> marked().orElse(null));
@@ -132,11 +130,9 @@ final class PostgresOfTest {
     }
 
     private Backend create(DataSource source) {
-        PostgresOptions.Builder options = PostgresOptions.builder();
-        binder.bind("quorate.postgres.schema", String.class).ifBound(options::schema);
-        binder.bind("quorate.postgres.create-schema", Boolean.class).ifBound(options::createSchema);
-        binder.bind("quorate.postgres.lossless-failover", Boolean.class).ifBound(options::losslessFailover);
-        return PostgresBackend.create(source, options.build());
+        QuorateProperties.Postgres settings =
+                Binder.get(context.getEnvironment()).bindOrCreate("quorate.postgres", QuorateProperties.Postgres.class);
+        return PostgresBackend.create(source, PostgresConfiguration.optionsOf(settings));
     }
 
     private static boolean isPostgres(String uri) {

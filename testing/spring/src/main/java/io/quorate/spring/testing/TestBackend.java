@@ -7,6 +7,7 @@ import io.quorate.embedded.testing.Sweep;
 import io.quorate.embedded.testing.TestEnsemble;
 import io.quorate.embedded.testing.TestStore;
 import io.quorate.spi.Backend;
+import io.quorate.spring.internal.client.PostgresConfiguration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.support.GenericApplicationContext;
@@ -49,7 +50,7 @@ final class TestBackend implements AutoCloseable {
             return ensemble().ensemble().backend();
         }
         // The starter accepts quorate.postgres.* only beside a bean of this name.
-        context.registerAlias(CLIENT_BEAN, "quoratePostgresBackend");
+        context.registerAlias(CLIENT_BEAN, PostgresConfiguration.BACKEND);
         return store.newClient();
     }
 

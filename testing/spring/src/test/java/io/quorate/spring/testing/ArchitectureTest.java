@@ -19,6 +19,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.quorate.postgres",
                 "io.quorate.spi.kit",
                 "io.quorate.spring",
+                "io.quorate.spring.internal.client",
                 "javax.sql",
                 "io.quorate.embedded.testing",
                 "io.quorate.group",

@@ -19,7 +19,7 @@ import io.quorate.postgres.PostgresFence;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spring.Locked;
-import io.quorate.spring.QuorateAutoConfiguration;
+import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;

@@ -1,0 +1,95 @@
+package io.quorate.spring.internal.annotations;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
+import io.quorate.leader.Candidate;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.spring.ClusterScheduled;
+import io.quorate.spring.LeaderOnly;
+import io.quorate.spring.Locked;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.support.CronExpression;
+import org.springframework.util.StringUtils;
+
+/** Parses the attributes of annotations that end the start if a placeholder gives them a bad text. */
+public final class AttributeParsers {
+
+    private AttributeParsers() {}
+
+    /** Returns a parser that throws for a bad text; empty if the attribute is not known. */
+    public static Optional<Consumer<String>> of(Class<?> annotation, String attribute) {
+        if (annotation == Scheduled.class) {
+            return Optional.of(text -> parseScheduled(attribute, text));
+        }
+        if (annotation == ClusterScheduled.class) {
+            return Optional.of(text -> parseJob(attribute, text));
+        }
+        if (annotation == Locked.class) {
+            return Optional.of(text -> parseLock(attribute, text));
+        }
+        return annotation == LeaderOnly.class ? Optional.of(AttributeParsers::recipeName) : Optional.empty();
+    }
+
+    /** Checks the name of a leadership or a job. A leading slash makes no other name. */
+    static String recipeName(String text) {
+        return RecipeKeys.nameOf(Candidate.ROOT, RecipeKeys.of(Candidate.ROOT, text))
+                .orElseThrow();
+    }
+
+    private static void parseLock(String attribute, String text) {
+        switch (attribute) {
+            case "value" -> require(StringUtils.hasText(text));
+            case "waitTime" -> require(!convert(text, Duration.class).isNegative());
+            default -> {}
+        }
+    }
+
+    /** Uses a builder, so that the limits are those of the startup. */
+    private static void parseJob(String attribute, String text) {
+        ScheduledJob.Builder job = ScheduledJob.builder("trial", Schedule.every(Duration.ofHours(1)));
+        boolean isUnset = text.isEmpty() || text.equals(Scheduled.CRON_DISABLED);
+        switch (attribute) {
+            case "name" -> recipeName(text);
+            case "cron" -> Schedule.cron(isUnset ? "0 0 * * *" : text, ZoneOffset.UTC);
+            case "every" -> Schedule.every(convert(isUnset ? "1h" : text, Duration.class));
+            case "zone" -> convert(text, ZoneId.class);
+            case "missedRuns" -> convert(text, ScheduledJob.MissedRuns.class);
+            case "repeatLostRuns" -> convert(text, Boolean.class);
+            case "retries" -> job.retries(convert(text, Integer.class), Duration.ofSeconds(1));
+            case "retryDelay" -> job.retries(1, convert(text, Duration.class));
+            case "tolerance" -> job.tolerance(convert(text, Duration.class));
+            case "closeTimeout" -> job.closeTimeout(convert(text, Duration.class));
+            default -> {}
+        }
+    }
+
+    private static <T> T convert(String text, Class<T> type) {
+        return requireNonNull(ApplicationConversionService.getSharedInstance().convert(text, type));
+    }
+
+    private static void parseScheduled(String attribute, String text) {
+        switch (attribute) {
+            case "cron" -> require(text.equals(Scheduled.CRON_DISABLED) || CronExpression.isValidExpression(text));
+            case "zone" -> StringUtils.parseTimeZoneString(text.isEmpty() ? "UTC" : text);
+            case "initialDelayString" -> DurationFormatterUtils.detectAndParse(text.isEmpty() ? "0" : text);
+            case "fixedRateString", "fixedDelayString" ->
+                require(DurationFormatterUtils.detectAndParse(text).compareTo(Duration.ZERO) > 0);
+            default -> {}
+        }
+    }
+
+    private static void require(boolean isValid) {
+        if (!isValid) {
+            throw new IllegalArgumentException("not valid");
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.quorate.spring.internal.annotations;
+
+import io.quorate.Quorate;
+import io.quorate.job.JobRun;
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
+import io.quorate.spring.ClusterScheduled;
+import io.quorate.spring.internal.calls.Attributes;
+import io.quorate.spring.internal.calls.ObservedMethod;
+import io.quorate.spring.internal.calls.ThreadLeases;
+import java.lang.reflect.Method;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.util.Assert;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
+
+/** The job of a {@link ClusterScheduled} method. */
+final class JobMethod {
+
+    private final String beanName;
+    private final ObservedMethod target;
+    private final ThreadLeases current;
+    private final ScheduledJob.Builder builder;
+    private final ScheduledTask listing;
+    private final Supplier<List<String>> settings;
+    private final List<String> usedSettings;
+
+    JobMethod(
+            String name,
+            ClusterScheduled job,
+            String beanName,
+            ObservedMethod target,
+            Attributes attributes,
+            ThreadLeases current) {
+        this.beanName = beanName;
+        this.target = target;
+        this.current = current;
+        this.settings = () -> settingsOf(job).map(attributes::template).toList();
+        this.usedSettings = settings.get();
+        String cron = attributes.text(job.cron());
+        String every = attributes.text(job.every());
+        String own = attributes.text(job.schedule());
+        Assert.isTrue(
+                Stream.of(cron, every, own).filter(StringUtils::hasLength).count() == 1,
+                "set exactly one of cron, every and schedule");
+        Assert.isTrue(!job.cron().isEmpty() || job.zone().equals("UTC"), "only cron has a zone; remove it");
+        Schedule schedule;
+        if (!cron.isEmpty()) {
+            schedule = Schedule.cron(cron, attributes.value("zone", job.zone(), ZoneId.class));
+            listing = new JobListing(schedule).cron(new Call(), cron);
+        } else if (!every.isEmpty()) {
+            Duration interval = attributes.value("every", every, Duration.class);
+            schedule = Attributes.checked("every", () -> Schedule.every(interval));
+            listing = new JobListing(schedule).fixedRate(new Call(), interval);
+        } else {
+            schedule = Attributes.checked("schedule", () -> attributes.beans().getBean(own, Schedule.class));
+            listing = new JobListing(schedule).custom(new Call());
+        }
+        builder = ScheduledJob.builder(name, schedule)
+                .task(this::run)
+                .missedRuns(attributes.value("missedRuns", job.missedRuns(), ScheduledJob.MissedRuns.class))
+                .tolerance(attributes.value("tolerance", job.tolerance(), Duration.class))
+                .repeatLostRuns(attributes.value("repeatLostRuns", job.repeatLostRuns(), Boolean.class))
+                .retries(
+                        attributes.value("retries", job.retries(), Integer.class),
+                        attributes.value("retryDelay", job.retryDelay(), Duration.class))
+                .closeTimeout(attributes.value("closeTimeout", job.closeTimeout(), Duration.class));
+        String clock = attributes.text(job.clock());
+        if (!clock.isEmpty()) {
+            builder.clock(Attributes.checked("clock", () -> attributes.beans().getBean(clock, InstantSource.class)));
+        }
+    }
+
+    static boolean isDisabled(ClusterScheduled job, Attributes attributes) {
+        return Stream.of(job.cron(), job.every(), job.schedule())
+                .map(attributes::text)
+                .anyMatch(Scheduled.CRON_DISABLED::equals);
+    }
+
+    static boolean hasPlaceholders(ClusterScheduled job) {
+        return settingsOf(job).anyMatch(text -> text.contains("${"));
+    }
+
+    private static Stream<String> settingsOf(ClusterScheduled job) {
+        return AnnotationUtils.getAnnotationAttributes(job).values().stream().map(String::valueOf);
+    }
+
+    /** Returns whether a property in the annotation has changed. */
+    boolean isOutdated() {
+        return !settings.get().equals(usedSettings);
+    }
+
+    boolean is(String otherBean, Method method) {
+        return beanName.equals(otherBean) && target.method().equals(method);
+    }
+
+    /** Returns the job, unless one of the application's beans has its name. */
+    ScheduledJob build(Quorate quorate, Collection<ScheduledJob> declared) {
+        ScheduledJob job = builder.build(quorate);
+        MethodRules.explain(
+                target.method(),
+                () -> MethodRules.refuse(
+                        declared.stream().anyMatch(other -> other.name().equals(job.name())),
+                        "a ScheduledJob bean is also the job '" + job.name() + "'; rename one of them"));
+        return job;
+    }
+
+    ScheduledTask listing() {
+        return listing;
+    }
+
+    private void run(JobRun run) throws Exception {
+        ThreadLeases.Hold hold = current.hold(run, null);
+        try {
+            // Spring's task records the outcome for the actuator.
+            listing.getTask().getRunnable().run();
+        } catch (UndeclaredThrowableException e) {
+            ReflectionUtils.rethrowException(e.getUndeclaredThrowable());
+        } finally {
+            hold.end();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return target + " of the bean '" + beanName + "'";
+    }
+
+    /** Calls the method in the run of this thread. The actuator shows its text. */
+    private final class Call implements Runnable {
+
+        @Override
+        public void run() {
+            target.callAsJob(current);
+        }
+
+        @Override
+        public String toString() {
+            return target.toString();
+        }
+    }
+}

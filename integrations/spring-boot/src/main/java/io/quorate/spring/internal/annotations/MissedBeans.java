@@ -1,0 +1,76 @@
+package io.quorate.spring.internal.annotations;
+
+import static java.util.Objects.requireNonNull;
+
+import java.lang.reflect.Method;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Finds the annotated beans that {@link AnnotatedMethods} has not seen, because Spring creates them earlier or later.
+ */
+final class MissedBeans implements BeanFactoryPostProcessor, SmartInitializingSingleton {
+
+    /** The beans that a ready-made object has replaced, as {@code @MockitoBean} does. */
+    private final Set<String> replaced = new HashSet<>();
+
+    private @Nullable ConfigurableListableBeanFactory factory;
+
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        factory = beans;
+        for (String name : beans.getSingletonNames()) {
+            if (beans.containsBeanDefinition(name)
+                    && beans.getDependentBeans(name).length == 0
+                    && !(beans.getSingleton(name) instanceof BeanFactoryPostProcessor)) {
+                replaced.add(name);
+            }
+        }
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        ConfigurableListableBeanFactory beans = requireNonNull(factory);
+        AnnotatedMethods methods = beans.getBean(AnnotatedMethods.class);
+        for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
+            Object existing = beans.getSingleton(name);
+            if (existing != null) {
+                methods.calls().fence(existing);
+            }
+            Class<?> type = beans.getType(name, false);
+            if (type != null
+                    && !replaced.contains(name)
+                    && !methods.hasProcessed(name)
+                    && !ScopedObject.class.isAssignableFrom(type)) {
+                Class<?> declared = ClassUtils.getUserClass(type);
+                methods.ofLoadable(declared).forEach(method -> check(beans, methods, name, declared, method));
+            }
+        }
+    }
+
+    private static void check(
+            ConfigurableListableBeanFactory beans,
+            AnnotatedMethods methods,
+            String name,
+            Class<?> type,
+            Method method) {
+        if (!beans.isSingleton(name)) {
+            methods.prepare(name, type, method);
+            return;
+        }
+        // Creates a lazy bean. Otherwise its jobs would not run, and its leadership would have no candidate.
+        Object bean = beans.getBean(name);
+        MethodRules.explain(
+                method,
+                () -> MethodRules.refuse(
+                        type.isInstance(bean) && !methods.hasProcessed(name),
+                        "the bean '" + name + "' was created too early for a proxy, or registered by hand;"
+                                + " let post-processors get it through an ObjectProvider"));
+    }
+}

@@ -1,0 +1,250 @@
+package io.quorate.spring.internal.annotations;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Quorate;
+import io.quorate.internal.Durations;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.job.ScheduledJob;
+import io.quorate.leader.Candidate;
+import io.quorate.leader.LeaderElection;
+import io.quorate.recipe.CompetingRecipe;
+import io.quorate.spring.LeaderOnly;
+import io.quorate.spring.internal.calls.LeaderOnlyWork;
+import io.quorate.spring.internal.client.QuorateProperties;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Starts the beans and annotated methods that compete with other instances, and hands them over first when the
+ * application shuts down. They get no work while the application reports that it is broken.
+ *
+ * <p>It has the highest phase. It therefore starts after the web server, and stops before the server waits for its
+ * requests, so that another instance leads meanwhile. Locks stay held: the client releases them when Spring destroys
+ * it, after all phases.
+ */
+public final class RecipeLifecycle
+        implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<LivenessState>> {
+
+    private static final Logger log = EscapingLogger.of(RecipeLifecycle.class);
+
+    /** How long an interrupted {@link LeaderOnly} method may take to end before another instance leads. */
+    private static final Duration LEADER_ONLY_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration ELECTION_POLL = Duration.ofMillis(5);
+
+    private final Quorate quorate;
+    private final ConfigurableListableBeanFactory beans;
+    private final AnnotatedMethods methods;
+    private final Duration leaderOnlyGrace;
+    private final boolean autoStartup;
+    private final List<CompetingRecipe> started = new CopyOnWriteArrayList<>();
+    private final Map<LeaderOnlyWork, Candidate> elections = new ConcurrentHashMap<>();
+    private volatile boolean running;
+
+    /** The jobs of annotated methods. The map's monitor guards it and the next two fields. */
+    private final Map<JobMethod, ScheduledJob> jobs = new HashMap<>();
+
+    private boolean runsJobs;
+    private volatile boolean isBroken;
+
+    /** The replaced jobs, whose last runs may still be in progress. */
+    private final Set<ScheduledJob> closing = ConcurrentHashMap.newKeySet();
+
+    RecipeLifecycle(
+            Quorate quorate,
+            ConfigurableListableBeanFactory beans,
+            AnnotatedMethods methods,
+            QuorateProperties properties) {
+        this.leaderOnlyGrace = properties.leaderOnlyGrace();
+        this.autoStartup = properties.autoStartup();
+        if (leaderOnlyGrace.isNegative()) {
+            throw new IllegalArgumentException(
+                    "quorate.leader-only-grace must not be negative, but is " + Durations.format(leaderOnlyGrace));
+        }
+
+        this.quorate = quorate;
+        this.beans = beans;
+        this.methods = methods;
+    }
+
+    @Override
+    public void start() {
+        // Not isAutoStartup(): Spring ignores it when code calls start() on the context.
+        if (!autoStartup) {
+            log.info("This instance runs no jobs and joins no elections, because quorate.auto-startup is false");
+            return;
+        }
+        Collection<Candidate> candidates = beansOf(Candidate.class);
+        started.addAll(beansOf(CompetingRecipe.class));
+        started.forEach(this::compete);
+        Map<LeaderOnlyWork, Candidate> undecided = new HashMap<>();
+        methods.markStarted();
+        synchronized (jobs) {
+            runsJobs = true;
+            updateJobs();
+        }
+        methods.leaderOnly().forEach((name, work) -> {
+            Optional<Candidate> bean = candidates.stream()
+                    .filter(candidate ->
+                            candidate.name().equals(name) || candidate.name().equals("/" + name))
+                    .findFirst();
+            if (bean.isPresent()) {
+                bean.get().onElected(work::follow);
+                undecided.put(work, bean.get());
+            } else {
+                Candidate election = LeaderElection.builder(name)
+                        .asyncTask(work::lead)
+                        .closeTimeout(LEADER_ONLY_TIMEOUT)
+                        .build(quorate);
+                work.resume();
+                elections.put(work, election);
+                compete(election);
+            }
+        });
+        undecided.putAll(elections);
+        awaitElections(undecided);
+        running = true;
+    }
+
+    /** Lets the jobs of annotated methods follow changed properties. */
+    public void followProperties() {
+        synchronized (jobs) {
+            try {
+                methods.resolveJobsAgain();
+            } finally {
+                updateJobs();
+            }
+        }
+    }
+
+    /** A new job waits in the queue behind the one that it replaces, so their runs do not overlap. */
+    private void updateJobs() {
+        if (!runsJobs) {
+            return;
+        }
+        for (JobMethod method : List.copyOf(jobs.keySet())) {
+            if (!methods.jobs().contains(method)) {
+                ScheduledJob old = requireNonNull(jobs.remove(method));
+                closing.add(old);
+                old.closeAsync().thenRun(() -> closing.remove(old));
+            }
+        }
+        for (JobMethod method : methods.jobs()) {
+            compete(jobs.computeIfAbsent(method, same -> method.build(quorate, beansOf(ScheduledJob.class))));
+        }
+    }
+
+    /** Waits until this instance leads or follows, because {@code @Scheduled} makes its first calls right away. */
+    private void awaitElections(Map<LeaderOnlyWork, Candidate> undecided) {
+        long polls = quorate.context().openSession() == null || isBroken
+                ? 0
+                : TimeUnit.NANOSECONDS.convert(quorate.context().operationTimeout()) / ELECTION_POLL.toNanos();
+        for (long poll = 0; poll < polls && !undecided.isEmpty(); poll++) {
+            LockSupport.parkNanos(ELECTION_POLL.toNanos());
+            undecided
+                    .entrySet()
+                    .removeIf(each -> each.getKey().leads() || each.getValue().isWaiting());
+        }
+    }
+
+    private <T> Collection<T> beansOf(Class<T> type) {
+        return beans.getBeansOfType(type, false, true).values();
+    }
+
+    private void compete(CompetingRecipe recipe) {
+        synchronized (jobs) {
+            if (isBroken) {
+                recipe.setEligible(false);
+            }
+            recipe.start();
+        }
+    }
+
+    @Override
+    public void onApplicationEvent(AvailabilityChangeEvent<LivenessState> event) {
+        synchronized (jobs) {
+            if (isBroken != (event.getState() == LivenessState.BROKEN)) {
+                isBroken = !isBroken;
+                log.warn(
+                        "This instance {} leaderships, jobs and shards, because its liveness is {}",
+                        isBroken ? "gives up its" : "again competes for",
+                        event.getState());
+                Stream.of(started, elections.values(), jobs.values())
+                        .<CompetingRecipe>flatMap(Collection::stream)
+                        .forEach(recipe -> recipe.setEligible(!isBroken));
+            }
+        }
+    }
+
+    // ---------------------------------------------------------------- shutdown
+
+    /**
+     * Hands over everything at the same time. Then waits for the bodies, which may need beans that Spring destroys
+     * later.
+     */
+    @Override
+    public void stop() {
+        running = false;
+        synchronized (jobs) {
+            runsJobs = false;
+            started.addAll(jobs.values());
+            started.addAll(closing);
+            jobs.clear();
+        }
+        started.forEach(CompetingRecipe::closeAsync);
+        endLeaderOnlyWork();
+        started.forEach(CompetingRecipe::close);
+        started.clear();
+    }
+
+    /** Hands over each leadership when its methods have ended. Interrupts those that still run after the grace. */
+    private void endLeaderOnlyWork() {
+        List<CompletableFuture<?>> drained = new ArrayList<>();
+        elections.forEach((work, election) -> drained.add(work.drain().thenRun(election::closeAsync)));
+        try {
+            CompletableFuture.allOf(drained.toArray(CompletableFuture<?>[]::new))
+                    .get(TimeUnit.NANOSECONDS.convert(leaderOnlyGrace), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // Closing an election interrupts its methods.
+        }
+        elections.values().forEach(Candidate::closeAsync);
+        elections.values().forEach(Candidate::close);
+        elections.clear();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    /**
+     * Spring 7 asks this before it pauses the context of a test that is not in use. A closed latch could not resume, so
+     * the beans keep running.
+     */
+    public boolean isPauseable() {
+        return false;
+    }
+}

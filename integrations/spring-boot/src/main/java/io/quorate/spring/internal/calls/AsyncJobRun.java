@@ -1,0 +1,61 @@
+package io.quorate.spring.internal.calls;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.spring.ClusterScheduled;
+import java.lang.reflect.Method;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Runs an asynchronous {@link ClusterScheduled} method. The run has a thread of its own, which waits for the result.
+ */
+final class AsyncJobRun {
+
+    private AsyncJobRun() {}
+
+    /** Calls the method in the run of this thread, and throws as {@link ObservedMethod#call} does. */
+    static void call(ObservedMethod target, @Nullable Object[] arguments, ThreadLeases current) {
+        Method method = target.method();
+        target.observe((invocable, observation) -> {
+            AsyncCall call = ResultKind.of(method).isReactive()
+                    ? Monos.ofJob(method, arguments, current, observation)
+                    : AsyncCall.ofFuture(method, arguments, current);
+            AsyncWork work = call.begin(
+                    new AsyncWork(current.leadership(), null),
+                    () -> AopUtils.invokeJoinpointUsingReflection(target.bean(), invocable, arguments));
+            try {
+                await(work);
+                work.lease().ensureHeld();
+            } catch (ExecutionException e) {
+                ReflectionUtils.rethrowRuntimeException(requireNonNull(e.getCause()));
+            }
+        });
+    }
+
+    private static void await(AsyncWork work) throws ExecutionException {
+        try {
+            work.get();
+        } catch (InterruptedException stop) {
+            cancelUntilOver(work);
+        }
+    }
+
+    private static void cancelUntilOver(AsyncWork work) throws ExecutionException {
+        boolean wasHeld = true;
+        while (wasHeld) {
+            wasHeld = work.lease().isHeld();
+            work.cancel(true);
+            try {
+                work.get(AsyncLeaderOnly.STOP_POLL.toMillis(), TimeUnit.MILLISECONDS);
+                return;
+            } catch (InterruptedException | TimeoutException e) {
+                // The run keeps its lease until the work has ended, or the job stops waiting for it.
+            }
+        }
+    }
+}

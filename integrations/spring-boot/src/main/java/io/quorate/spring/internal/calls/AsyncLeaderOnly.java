@@ -1,0 +1,69 @@
+package io.quorate.spring.internal.calls;
+
+import io.quorate.OwnershipLostException;
+import io.quorate.Quorate;
+import io.quorate.Subscription;
+import io.quorate.leader.Leadership;
+import io.quorate.lease.AsyncRun;
+import io.quorate.lease.Lease;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.spring.LeaderOnly;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the asynchronous calls of one {@link LeaderOnly} method while this instance leads, and skips all others. */
+record AsyncLeaderOnly(LeaderOnlyWork leader, Supplier<Quorate> client) implements AsyncMethod.LeaseSource {
+
+    /** How often to check a term that has to stop. No callback reports that an election has stopped waiting. */
+    static final Duration STOP_POLL = Duration.ofMillis(50);
+
+    @Override
+    public CompletableFuture<@Nullable Object> run(
+            AsyncCall call, MethodInvocation invocation, Executor callerContext) {
+        call.refuseTransaction(call.inReactiveTransaction());
+        RecipeContext context = client.get().context();
+        CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+        List<Lease> held = Stream.concat(
+                        call.current().all().stream(), call.outer().stream().map(AsyncWork::lease))
+                .toList();
+        Leadership term = leader.enter(result, held).orElse(null);
+        if (term == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        AsyncWork work = new AsyncWork(term, null);
+        Subscription stop = term.onStop(() -> {
+            result.completeExceptionally(new OwnershipLostException(
+                    "the leadership of " + call.method().getName(), term.token(), "its term has to end"));
+            cancelUntilOver(context, work);
+        });
+        // A client that closes drops its timers.
+        Subscription closing = context.onCloseLast(() -> CompletableFuture.completedFuture(work.cancel(true)));
+        Supplier<CompletableFuture<Void>> leave = () -> {
+            stop.close();
+            closing.close();
+            if (work.isDone() && !work.isCancelled()) {
+                leader.count(call.method(), work.isCompletedExceptionally());
+            }
+            leader.leave(result);
+            return CompletableFuture.completedFuture(null);
+        };
+        new AsyncRun<>(context, term, leave, result)
+                .start(() -> AsyncMethod.proceed(call, invocation, callerContext, work));
+        return result;
+    }
+
+    private static void cancelUntilOver(RecipeContext context, AsyncWork work) {
+        boolean wasHeld = work.lease().isHeld();
+        work.cancel(true);
+        if (wasHeld && !work.isDone()) {
+            var unused = context.schedule(
+                    STOP_POLL, () -> context.callbackExecutor().execute(() -> cancelUntilOver(context, work)));
+        }
+    }
+}

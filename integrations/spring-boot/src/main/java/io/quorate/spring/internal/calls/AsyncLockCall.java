@@ -1,0 +1,105 @@
+package io.quorate.spring.internal.calls;
+
+import io.quorate.Key;
+import io.quorate.Quorate;
+import io.quorate.TimeoutExceededException;
+import io.quorate.internal.UserCode;
+import io.quorate.lease.AsyncRun;
+import io.quorate.lease.Lease;
+import io.quorate.lock.DistributedLock;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.spring.Locked;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.Assert;
+
+/** Runs one asynchronous call of a {@link Locked} method under its lock. */
+final class AsyncLockCall {
+
+    private final RecipeContext context;
+    private final DistributedLock lock;
+    private final Key key;
+    private final AsyncCall call;
+    private final MethodInvocation invocation;
+    private final Executor callerContext;
+    private final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+    private volatile boolean hasBegun;
+
+    AsyncLockCall(Quorate quorate, String name, AsyncCall call, MethodInvocation invocation, Executor callerContext) {
+        this.context = quorate.context();
+        this.lock = quorate.lock(name);
+        this.key = RecipeKeys.ofAnyName(context, DistributedLock.ROOT, name);
+        this.call = call;
+        this.invocation = invocation;
+        this.callerContext = callerContext;
+    }
+
+    /** Begins the call. The given body answers instead if the lock is busy. */
+    CompletableFuture<@Nullable Object> start(Duration waitTime, AsyncCall.Body busy) {
+        for (AsyncWork outer : call.outer()) {
+            if (Objects.equals(key, outer.lock()) && outer.beginPart()) {
+                runUnder(outer.lease(), () -> {
+                    outer.endPart();
+                    return CompletableFuture.completedFuture(null);
+                });
+                return result;
+            }
+        }
+        Assert.state(
+                call.current().ofLock(key).isEmpty(),
+                () -> "a blocking @Locked method holds " + lock + ", and would release it before "
+                        + call.method().getName() + " has ended; make both methods asynchronous, or both blocking");
+        call.refuseTransaction(call.inReactiveTransaction());
+        endingWithCall(lock.runAsync(waitTime, this::proceed)).whenComplete((value, failure) -> {
+            // A timeout has a cause if the backend did not answer.
+            if (!hasBegun && failure instanceof TimeoutExceededException && failure.getCause() == null) {
+                answer(busy);
+            } else {
+                complete(value, failure);
+            }
+        });
+        return result;
+    }
+
+    private void answer(AsyncCall.Body busy) {
+        if (result.isDone()) {
+            return;
+        }
+        try {
+            callerContext.execute(() -> UserCode.task(
+                            () -> endingWithCall(call.invoke(busy, call.outer()).toCompletableFuture()))
+                    .whenComplete(this::complete));
+        } catch (Throwable e) {
+            complete(null, UserCode.readable(e));
+        }
+    }
+
+    private void runUnder(Lease lease, Supplier<CompletableFuture<Void>> release) {
+        new AsyncRun<>(context, lease, release, result).start(() -> proceed(lease));
+    }
+
+    private AsyncWork proceed(Lease lease) {
+        hasBegun = true;
+        return AsyncMethod.proceed(call, invocation, callerContext, new AsyncWork(lease, key));
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> endingWithCall(CompletableFuture<T> step) {
+        result.whenComplete((value, failure) -> step.cancel(false));
+        return step;
+    }
+
+    private void complete(@Nullable Object value, @Nullable Throwable failure) {
+        if (failure == null) {
+            result.complete(value);
+        } else {
+            result.completeExceptionally(Failures.cause(failure));
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.quorate.spring.internal.calls;
+
+import io.quorate.Key;
+import io.quorate.internal.UserCode;
+import io.quorate.lease.AsyncRun;
+import io.quorate.lease.Lease;
+import io.quorate.recipe.Failures;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The work of one asynchronous call under a lease. It completes when the method's result and all its known parts have
+ * ended: coroutines, commits, and nested calls. Thread-safe.
+ */
+final class AsyncWork extends CompletableFuture<@Nullable Object> {
+
+    private final Lease lease;
+    private final @Nullable Key lock;
+
+    /** The parts that have not ended. The first one is the method's result. */
+    private final AtomicInteger parts = new AtomicInteger(1);
+
+    private volatile @Nullable CompletionStage<?> stage;
+    private volatile @Nullable Object value;
+    private volatile @Nullable Throwable failure;
+
+    /** Creates the work. The key is null for a term. */
+    AsyncWork(Lease lease, @Nullable Key lock) {
+        this.lease = lease;
+        this.lock = lock;
+    }
+
+    Lease lease() {
+        return lease;
+    }
+
+    @Nullable
+    Key lock() {
+        return lock;
+    }
+
+    /** Takes the method's result. Called once. */
+    void follow(CompletionStage<?> returned) {
+        stage = returned;
+        UserCode.task(() -> returned).whenComplete((delivered, thrown) -> {
+            value = delivered;
+            failure = thrown;
+            endPart();
+        });
+    }
+
+    /** Keeps the lease until {@link #endPart()}. Returns false if the work has ended. */
+    boolean beginPart() {
+        return parts.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+    }
+
+    void endPart() {
+        if (parts.decrementAndGet() == 0) {
+            Throwable thrown = failure;
+            if (thrown == null) {
+                complete(value);
+            } else {
+                completeExceptionally(Failures.cause(thrown));
+            }
+        }
+    }
+
+    /** Only asks the work to stop. This future completes when it has. */
+    @Override
+    public boolean cancel(boolean mayInterruptIfRunning) {
+        CompletionStage<?> running = stage;
+        if (running != null && beginPart()) {
+            AsyncRun.stop(running, lease);
+            endPart();
+        }
+        return isCancelled();
+    }
+}

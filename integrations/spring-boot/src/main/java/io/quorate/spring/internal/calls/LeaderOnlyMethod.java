@@ -1,0 +1,36 @@
+package io.quorate.spring.internal.calls;
+
+import io.quorate.leader.Leadership;
+import io.quorate.spring.LeaderOnly;
+import java.lang.reflect.Method;
+import java.util.Optional;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the calls of one {@link LeaderOnly} method while this instance leads, and skips all others. */
+record LeaderOnlyMethod(Method method, LeaderOnlyWork work, LeasedCalls calls) implements MethodInterceptor {
+
+    @Override
+    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+        Optional<Leadership> term =
+                work.enter(Thread.currentThread(), calls.current().all());
+        if (term.isEmpty()) {
+            return null;
+        }
+        Thread thread = Thread.currentThread();
+        ThreadLeases.Hold hold = calls.current().hold(term.get(), null);
+        boolean failed = true;
+        try {
+            Object result = LeasedCalls.proceed(call, method, term.get());
+            failed = false;
+            return result;
+        } finally {
+            work.count(method, failed);
+            calls.afterTransaction(method, hold, () -> {
+                hold.end();
+                work.leave(thread);
+            });
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package io.quorate.spring.internal.calls;
+
+import io.quorate.leader.Leadership;
+import io.quorate.lease.Lease;
+import java.lang.reflect.Method;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** The methods that run only while this instance holds one leadership. */
+public final class LeaderOnlyWork {
+
+    /** The number of successive failures of each method after which this instance lets another one lead. */
+    static final int FAILURES_BEFORE_HAND_OVER = 3;
+
+    /** A term of this instance. */
+    private static final class Term {
+
+        final Leadership leadership;
+
+        /** False if the leadership belongs to a bean of the application, which decides about its terms. */
+        final boolean mayStepDown;
+
+        /** The threads and asynchronous calls that run a method in this term; a thread twice for a nested call. */
+        final List<Object> running = new ArrayList<>();
+
+        final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+        Term(Leadership leadership, boolean mayStepDown) {
+            this.leadership = leadership;
+            this.mayStepDown = mayStepDown;
+        }
+    }
+
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** The terms that have not ended, oldest first. An old one stays as long as one of its methods hangs. */
+    private final Deque<Term> terms = new ArrayDeque<>();
+
+    /** The successive failures of each method in this term. */
+    private final Map<Method, Integer> failures = new HashMap<>();
+
+    /** Completes when no method runs any more; null unless the application shuts down. */
+    private @Nullable CompletableFuture<Void> drained;
+
+    public void add(Method method) {
+        locked(() -> failures.putIfAbsent(method, 0));
+    }
+
+    /**
+     * Allows the methods to run until the leadership is about to end. The future completes when none of them runs any
+     * more.
+     */
+    public CompletableFuture<Void> lead(Leadership leadership) {
+        return begin(new Term(leadership, true));
+    }
+
+    /** Allows the methods to run during a term of a bean. */
+    public void follow(Leadership leadership) {
+        begin(new Term(leadership, false));
+    }
+
+    private CompletableFuture<Void> begin(Term begun) {
+        locked(() -> {
+            terms.add(begun);
+            failures.replaceAll((method, count) -> 0);
+        });
+        begun.leadership.onStop(() -> interruptAll(begun));
+        return begun.ended;
+    }
+
+    private void interruptAll(Term term) {
+        locked(() -> {
+            for (Object caller : term.running) {
+                if (caller instanceof Thread thread) {
+                    thread.interrupt();
+                }
+            }
+            endIfIdle();
+        });
+    }
+
+    /** Skips further calls until {@link #resume()}. The future completes when the running ones have ended. */
+    public CompletableFuture<Void> drain() {
+        CompletableFuture<Void> idle = new CompletableFuture<>();
+        locked(() -> {
+            drained = idle;
+            endIfIdle();
+        });
+        return idle;
+    }
+
+    public boolean leads() {
+        lock.lock();
+        try {
+            return terms.stream().anyMatch(term -> term.leadership.isHeld());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public void resume() {
+        locked(() -> drained = null);
+    }
+
+    /** Returns the term if a caller with these leases may run a method now. It calls {@link #leave} afterwards. */
+    Optional<Leadership> enter(Object caller, List<Lease> held) {
+        lock.lock();
+        try {
+            // A nested call belongs to the term of the outer one.
+            Term term = terms.stream()
+                    .filter(each -> held.contains(each.leadership))
+                    .findFirst()
+                    .orElse(drained == null ? terms.peekLast() : null);
+            if (term == null || term.leadership.shouldStop()) {
+                return Optional.empty();
+            }
+            term.running.add(caller);
+            return Optional.of(term.leadership);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void leave(Object caller) {
+        locked(() -> {
+            Term term = termOf(caller).orElseThrow();
+            term.running.remove(caller);
+            stepDownIfAllFail(term);
+            endIfIdle();
+        });
+    }
+
+    /** Counts the outcome of a call, before its thread leaves. */
+    void count(Method method, boolean failed) {
+        locked(() -> failures.compute(
+                method,
+                (same, count) -> failed ? Math.min(FAILURES_BEFORE_HAND_OVER, count == null ? 1 : count + 1) : 0));
+    }
+
+    /** A hand-over interrupts and skips calls, so one failing method does not end the term of methods that work. */
+    private void stepDownIfAllFail(Term term) {
+        boolean allFail = failures.values().stream().allMatch(count -> count >= FAILURES_BEFORE_HAND_OVER);
+        if (allFail && term.running.isEmpty() && term.mayStepDown) {
+            term.leadership.stepDown();
+        }
+    }
+
+    private Optional<Term> termOf(Object caller) {
+        return terms.stream().filter(term -> term.running.contains(caller)).findFirst();
+    }
+
+    private void endIfIdle() {
+        for (Term term : List.copyOf(terms)) {
+            if (term.running.isEmpty() && term.leadership.shouldStop()) {
+                terms.remove(term);
+                term.ended.complete(null);
+            }
+        }
+        if (drained != null && terms.stream().allMatch(term -> term.running.isEmpty())) {
+            drained.complete(null);
+        }
+    }
+
+    private void locked(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.quorate.spring.internal.calls;
+
+import io.quorate.Quorate;
+import io.quorate.job.JobRun;
+import io.quorate.leader.Leadership;
+import io.quorate.lease.Lease;
+import io.quorate.lease.LockLease;
+import io.quorate.spring.LeaderOnly;
+import io.quorate.spring.Locked;
+import io.quorate.spring.internal.transactions.Transactions;
+import java.lang.reflect.Method;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.target.EmptyTargetSource;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Connects the lease of a call to its parameters, and to transactions if the application has them. */
+public final class LeasedCalls {
+
+    private final ListableBeanFactory beans;
+    private final ThreadLeases current;
+    private final @Nullable Transactions transactions;
+
+    public LeasedCalls(ListableBeanFactory beans, ThreadLeases current) {
+        this.beans = beans;
+        this.current = current;
+        transactions = isPresent("org.springframework.transaction.TransactionManager")
+                ? new Transactions(beans, current::all)
+                : null;
+    }
+
+    public static boolean isPresent(String className) {
+        return ClassUtils.isPresent(className, LeasedCalls.class.getClassLoader());
+    }
+
+    /** Returns whether the starter supplies the parameters of a type. */
+    public static boolean isLease(Class<?> type) {
+        return type == Lease.class || type == LockLease.class || type == Leadership.class || type == JobRun.class;
+    }
+
+    static @Nullable Object proceed(MethodInvocation call, Method method, Lease lease) throws Throwable {
+        pass(lease, method, call.getArguments());
+        return call.proceed();
+    }
+
+    /** Puts a lease into the arguments that can take it. */
+    static void pass(Lease lease, Method method, @Nullable Object[] arguments) {
+        Class<?>[] types = method.getParameterTypes();
+        for (int i = 0; i < types.length; i++) {
+            if (isLease(types[i]) && types[i].isInstance(lease)) {
+                arguments[i] = lease;
+            }
+        }
+    }
+
+    public ThreadLeases current() {
+        return current;
+    }
+
+    /** Returns the interceptor of a {@link Locked} method of a class. Throws if an attribute is not valid. */
+    public MethodInterceptor locked(Locked annotation, Method method, Class<?> type, Attributes attributes) {
+        LockedMethod guard = new LockedMethod(annotation, method, type, attributes, this);
+        return ResultKind.of(method) == ResultKind.BLOCKING
+                ? guard
+                : AsyncMethod.of(method, guard::runAsync, current, beans);
+    }
+
+    /** Returns the interceptor of a {@link LeaderOnly} method. */
+    public MethodInterceptor leaderOnly(Method method, LeaderOnlyWork work) {
+        if (ResultKind.of(method) == ResultKind.BLOCKING) {
+            return new LeaderOnlyMethod(method, work, this);
+        }
+        Supplier<Quorate> client = SingletonSupplier.of(() -> beans.getBean(Quorate.class));
+        return AsyncMethod.of(method, new AsyncLeaderOnly(work, client), current, beans);
+    }
+
+    /** Called before a thread waits for the lock of a method. */
+    void beforeLock(Method method) {
+        if (transactions != null) {
+            transactions.beforeLock(method);
+        }
+    }
+
+    /** Runs a method that has its lock. */
+    @Nullable
+    Object proceedLocked(MethodInvocation call, Method method, ThreadLeases.Hold hold) throws Throwable {
+        pass(hold.lease(), method, call.getArguments());
+        return transactions == null ? call.proceed() : transactions.guard(method, hold, call);
+    }
+
+    /** Called when a method has ended. Runs the release after the caller's transaction, or at once if there is none. */
+    void afterTransaction(Method method, ThreadLeases.Hold hold, Runnable release) {
+        hold.methodReturned();
+        if (transactions == null || !transactions.defer(method, release)) {
+            release.run();
+        }
+    }
+
+    /** Checks the leases before each commit, if the bean is a transaction manager. */
+    public void fence(Object bean) {
+        if (transactions != null) {
+            transactions.fence(bean);
+        }
+    }
+
+    /** Checks the leases before each reactive commit, if the bean is a transactional proxy. */
+    public void checkReactiveCommits(Object bean) {
+        if (AsyncMethod.HAS_REACTIVE_TRANSACTIONS && bean instanceof Advised proxy && !proxy.isFrozen()) {
+            ReactiveTransactions.addTo(proxy, beans);
+        }
+    }
+
+    /**
+     * Returns the place for a guard among the advisors of a proxy: after security checks, but before the transaction.
+     */
+    public int positionIn(Advised proxy, Set<Method> methods) {
+        Advisor[] advisors = proxy.getAdvisors();
+        for (int i = 0; i < advisors.length; i++) {
+            if (transactions != null && Transactions.isBegunBy(advisors[i])) {
+                return i;
+            }
+        }
+        // If no target has the method, as in a repository, an advisor answers the call and skips those after it.
+        Class<?> target = proxy.getTargetClass();
+        boolean reachesTarget = target != null
+                && !(proxy.getTargetSource() instanceof EmptyTargetSource)
+                && methods.stream()
+                        .map(Method::getDeclaringClass)
+                        .filter(Class::isInterface)
+                        .allMatch(type -> type.isAssignableFrom(target));
+        return reachesTarget ? advisors.length : 0;
+    }
+}

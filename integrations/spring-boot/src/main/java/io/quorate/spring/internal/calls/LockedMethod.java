@@ -1,0 +1,164 @@
+package io.quorate.spring.internal.calls;
+
+import static io.quorate.internal.Printable.printable;
+
+import io.quorate.Key;
+import io.quorate.Quorate;
+import io.quorate.lease.Lease;
+import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedLock;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.spring.LeaderOnly;
+import io.quorate.spring.LockBusyException;
+import io.quorate.spring.Locked;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.Caching;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Runs the calls of one {@link Locked} method under their locks. */
+final class LockedMethod implements MethodInterceptor {
+
+    /** How long a call waits for the backend to confirm the release. */
+    private static final long RELEASE_TIMEOUT_MILLIS = 1_000;
+
+    /** The default wait time adds this to the session timeout, because a backend notices an expiry late. */
+    private static final Duration EXPIRY_MARGIN = Duration.ofSeconds(5);
+
+    private final Method method;
+    private final LockName lockName;
+    private final Supplier<Duration> waitTime;
+    private final @Nullable Method fallback;
+    private final Supplier<Quorate> client;
+    private final LeasedCalls calls;
+
+    LockedMethod(Locked annotation, Method method, Class<?> type, Attributes attributes, LeasedCalls calls) {
+        this.method = method;
+        this.calls = calls;
+        this.client = SingletonSupplier.of(() -> attributes.beans().getBean(Quorate.class));
+        this.lockName = new LockName(attributes.template(annotation.value()), method, attributes.beans());
+        if (annotation.waitTime().isEmpty()) {
+            this.waitTime =
+                    () -> client.get().context().sessionOptions().timeout().plus(EXPIRY_MARGIN);
+        } else {
+            Duration chosen = attributes.value("waitTime", annotation.waitTime(), Duration.class);
+            Assert.isTrue(!chosen.isNegative(), "waitTime must not be negative");
+            this.waitTime = () -> chosen;
+        }
+        this.fallback = annotation.fallback().isEmpty() ? null : findFallback(type, method, annotation.fallback());
+    }
+
+    private static Method findFallback(Class<?> type, Method method, String name) {
+        Class<?>[] parameters = Stream.of(method.getParameterTypes())
+                .filter(each -> !LeasedCalls.isLease(each))
+                .toArray(Class<?>[]::new);
+        Method found = ReflectionUtils.findMethod(type, name, parameters);
+        if (found == null || !ClassUtils.isAssignable(method.getReturnType(), found.getReturnType())) {
+            throw new IllegalArgumentException("the fallback is missing; declare "
+                    + method.getReturnType().getSimpleName() + " " + name
+                    + Stream.of(parameters).map(Class::getSimpleName).collect(Collectors.joining(", ", "(", ")")));
+        }
+        Assert.isTrue(
+                !AnnotatedElementUtils.hasAnnotation(found, Locked.class)
+                        && !AnnotatedElementUtils.hasAnnotation(found, LeaderOnly.class),
+                "the fallback runs unguarded; name a method without @Locked and @LeaderOnly");
+        for (Class<? extends Annotation> caching : List.of(Cacheable.class, CachePut.class, Caching.class)) {
+            Assert.isTrue(
+                    !AnnotatedElementUtils.hasAnnotation(method, caching)
+                            && !AnnotatedElementUtils.hasAnnotation(type, caching),
+                    "the cache would keep the answer of the fallback; catch LockBusyException in the caller instead");
+        }
+        return found;
+    }
+
+    @Override
+    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+        Quorate quorate = client.get();
+        String name = lockName.of(call.getArguments());
+        Key key = RecipeKeys.ofAnyName(quorate.context(), DistributedLock.ROOT, name);
+        Optional<? extends Lease> held = calls.current().ofLock(key);
+        held.ifPresent(Lease::ensureHeld);
+        if (held.isEmpty()) {
+            calls.beforeLock(method);
+            held = acquire(quorate, name);
+        }
+        if (held.isEmpty()) {
+            return busy(call, name);
+        }
+        LockLease lease = (LockLease) held.get();
+        ThreadLeases.Hold hold = calls.current().hold(lease, key);
+        try {
+            return calls.proceedLocked(call, method, hold);
+        } finally {
+            calls.afterTransaction(method, hold, () -> {
+                if (hold.end()) {
+                    release(lease);
+                }
+            });
+        }
+    }
+
+    /** Takes the place of {@link #invoke} for an asynchronous method. See {@link AsyncMethod.LeaseSource}. */
+    CompletableFuture<@Nullable Object> runAsync(AsyncCall call, MethodInvocation invocation, Executor callerContext) {
+        String name = lockName.of(invocation.getArguments());
+        return new AsyncLockCall(client.get(), name, call, invocation, callerContext)
+                .start(waitTime.get(), () -> busy(invocation, name));
+    }
+
+    private Optional<LockLease> acquire(Quorate quorate, String name) throws InterruptedException {
+        try {
+            return quorate.lock(name).tryAcquire(waitTime.get());
+        } catch (InterruptedException e) {
+            if (ReflectionUtils.declaresException(method, InterruptedException.class)) {
+                throw e;
+            }
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(printable("interrupted while waiting for lock '" + name + "'"), e);
+        }
+    }
+
+    private @Nullable Object busy(MethodInvocation call, String name) throws Throwable {
+        if (fallback == null) {
+            throw new LockBusyException(name, waitTime.get());
+        }
+        Object[] arguments = IntStream.range(0, method.getParameterCount())
+                .filter(i -> !LeasedCalls.isLease(method.getParameterTypes()[i]))
+                .mapToObj(i -> call.getArguments()[i])
+                .toArray();
+        return AopUtils.invokeJoinpointUsingReflection(call.getThis(), fallback, arguments);
+    }
+
+    /** Waits for the release, so that the caller's next request finds the lock free on any instance. */
+    private static void release(LockLease lease) {
+        long timeout = lease.state() == Lease.State.HELD ? RELEASE_TIMEOUT_MILLIS : 0;
+        try {
+            lease.closeAsync().get(timeout, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // The client repeats the release until it succeeds or the session ends.
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package io.quorate.spring.internal.imports;
+
+import io.quorate.Key;
+import io.quorate.Quorate;
+import io.quorate.QuorateException;
+import io.quorate.config.ConfigCodec;
+import io.quorate.config.ConfigEntries;
+import io.quorate.config.ConfigSnapshot;
+import io.quorate.config.ConfigWatcher;
+import io.quorate.config.InvalidConfigException;
+import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
+import io.quorate.spring.internal.client.BackendChoice;
+import io.quorate.spring.internal.client.MemberSettings;
+import io.quorate.spring.internal.client.PostgresConfiguration;
+import io.quorate.spring.internal.client.QuorateProperties;
+import io.quorate.spring.internal.client.QuorateProperties.Start;
+import io.quorate.spring.internal.client.StartException;
+import io.quorate.spring.internal.imports.ImportCodec.Imported;
+import io.quorate.spring.internal.trial.LogLevels;
+import io.quorate.spring.internal.trial.Lookups;
+import io.quorate.spring.internal.trial.PropertyUse;
+import io.quorate.spring.internal.trial.RecordingSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.context.aot.AbstractAotProcessor;
+import org.springframework.core.SpringProperties;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+
+/**
+ * Reads an import before any bean exists, with a client that it closes at once. It needs {@code quorate.uri}, or a
+ * PostgreSQL in {@code spring.datasource.url}. If it gets no values, the startup continues: {@link ConfigImports} reads
+ * them with the client bean, and fails if Spring has used one of their keys by then.
+ */
+final class EarlyRead {
+
+    private static final List<String> FIXED =
+            List.of("spring.config", "spring.profiles", "quorate.member", "quorate.postgres");
+
+    private final ImportMarker marker;
+    private final ConfigurableEnvironment environment;
+    private final ConfigurableEnvironment withoutImports;
+
+    /** The names that Spring Boot has read to find its files and profiles, and those that the connection needs. */
+    private final Set<String> beforeImport;
+
+    private final Set<ConfigurationPropertyName> fixed = new HashSet<>();
+    private final List<Object> settings;
+    private Optional<QuorateProperties> properties = Optional.empty();
+    private List<String> database = List.of();
+    private String address = "";
+    private String advice = "Quorate can load an import earlier only if quorate.uri or spring.datasource.url names the"
+            + " backend that the application uses.";
+    private Optional<ConfigSnapshot<Imported>> snapshot = Optional.empty();
+    private boolean isNewest;
+
+    /** Reads the settings of the connection, but does not connect. */
+    EarlyRead(ImportMarker marker, ConfigurableEnvironment environment, @Nullable EarlyRead earlier) {
+        this.marker = marker;
+        this.environment = environment;
+        this.beforeImport = earlier == null ? Set.copyOf(marker.lookups()) : earlier.beforeImport;
+        this.withoutImports =
+                RecordingSource.copy(environment, marker.location().toString(), Map.of());
+        Set<String> names = new HashSet<>(FIXED);
+        ConfigurableEnvironment recorded = RecordingSource.copy(withoutImports, UnaryOperator.identity());
+        recorded.getPropertySources().addFirst(new RecordingSource("connection", Map.of(), names::add));
+        Binder binder = Binder.get(recorded);
+        try {
+            QuorateProperties bound = binder.bindOrCreate("quorate", QuorateProperties.class);
+            if (bound.enabled() && MemberSettings.anyName(withoutImports).isEmpty()) {
+                properties = Optional.of(bound);
+            }
+            if (properties.isPresent() && !StringUtils.hasText(bound.uri()) && hasPostgres()) {
+                database = Stream.of("url", "username", "password")
+                        .map(name -> binder.bind("spring.datasource." + name, String.class)
+                                .orElse(""))
+                        .toList();
+                names.add("spring.datasource");
+            }
+        } catch (RuntimeException e) {
+            // The client bean reports a bad setting, unless the application has a converter for it.
+            properties = Optional.empty();
+        }
+        Stream.concat(names.stream(), beforeImport.stream())
+                .filter(name -> !name.equals("quorate"))
+                .forEach(name -> fixed.add(RecordingSource.canonical(name)));
+        this.settings = List.of(properties, database, withoutImports.resolvePlaceholders("${encrypt.key:}"));
+    }
+
+    private boolean hasPostgres() {
+        return Stream.of("io.quorate.postgres.PostgresBackend", "org.springframework.jdbc.core.JdbcTemplate")
+                        .allMatch(name -> ClassUtils.isPresent(name, EarlyRead.class.getClassLoader()))
+                && withoutImports
+                        .resolvePlaceholders("${spring.datasource.url:}")
+                        .contains(":postgresql:");
+    }
+
+    boolean hasSettingsOf(EarlyRead other) {
+        return settings.equals(other.settings);
+    }
+
+    /** Returns whether no import can set a property, because loading the import depends on it. */
+    boolean isFixed(ConfigurationPropertyName property) {
+        return fixed.stream()
+                .anyMatch(name -> name.equals(property) || (!name.isEmpty() && name.isAncestorOf(property)));
+    }
+
+    /** Returns whether a client uses the backend and the namespace that this read has tried. */
+    boolean hasBackendOf(Quorate quorate) {
+        return address.equals(quorate.context().backendAddress());
+    }
+
+    /** Returns the revision that was read, unless a newer one was refused. */
+    Optional<ConfigSnapshot<Imported>> newest() {
+        return snapshot.filter(any -> isNewest);
+    }
+
+    /** Returns a sentence that says why the values were missing, or came from another backend. */
+    String advice() {
+        return advice;
+    }
+
+    /** Returns the values; none if it cannot read them. */
+    Map<String, String> run() {
+        requireNoOpenPlaceholder();
+        // An AOT build needs no backend.
+        if (properties.isPresent() && !SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING)) {
+            try {
+                connect(properties.get());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new StartException("The import " + marker.location() + " was interrupted.", "Start again.", e);
+            } catch (IOException | SQLException | RuntimeException e) {
+                // Only Quorate's own messages are free of passwords.
+                advice = "The first attempt to load the import failed with "
+                        + (e instanceof QuorateException ? e : e.getClass().getName()) + ".";
+            }
+        }
+        return snapshot.map(read -> read.value().properties()).orElseGet(Map::of);
+    }
+
+    /** The client bean would fail on such a setting, but could not say why. */
+    private void requireNoOpenPlaceholder() {
+        String connection = properties
+                .map(client -> client.uri() + client.namespace() + database)
+                .orElse("");
+        for (String name : Lookups.placeholdersIn(connection)) {
+            if (marker.location().allows(RecordingSource.canonical(name))) {
+                throw new StartException(
+                        "Quorate needs " + name + " to connect, so the import " + marker.location() + " cannot set it.",
+                        "Set it in the file that declares the import, or with an environment variable.",
+                        null);
+            }
+        }
+    }
+
+    private void connect(QuorateProperties client) throws InterruptedException, IOException, SQLException {
+        String uri = client.uri();
+        boolean hasUri = StringUtils.hasText(uri) && !BackendChoice.PRIVATE.equals(uri);
+        if (!hasUri && database.isEmpty()) {
+            return;
+        }
+        Quorate.Builder builder =
+                Quorate.builder().sessionTimeout(client.sessionTimeout()).operationTimeout(client.operationTimeout());
+        Optional.ofNullable(client.namespace()).map(Key::of).ifPresent(builder::namespace);
+        try (Backend backend = hasUri
+                        ? Backends.create(String.valueOf(uri))
+                        : PostgresConfiguration.WithoutBeans.backend(database, client);
+                Quorate quorate = open(builder, backend, client.start())) {
+            address = quorate.context().backendAddress();
+            read(quorate, client);
+        }
+    }
+
+    private Quorate open(Quorate.Builder builder, Backend backend, Start start) throws InterruptedException {
+        try {
+            return start == Start.LAZILY ? builder.openLazily(backend) : builder.open(backend);
+        } catch (QuorateException e) {
+            // At the very first start, only the client bean creates the schema.
+            try (Quorate unconnected = builder.openLazily(backend)) {
+                address = unconnected.context().backendAddress();
+            }
+            throw e;
+        }
+    }
+
+    private void read(Quorate quorate, QuorateProperties client) throws InterruptedException, IOException {
+        ConfigCodec<Imported> codec = this::decode;
+        ConfigWatcher.Builder<Imported> builder =
+                ConfigWatcher.builder(marker.location().name(), codec).publishStatus(false);
+        // A watcher writes its file, but only a revision that the beans accept is good. So this one gets a copy.
+        Optional<Path> file = marker.location().lastGoodFile().filter(Files::exists);
+        Optional<Path> copy = file.map(path -> path.resolveSibling(path.getFileName() + ".start"));
+        try {
+            if (copy.isPresent()) {
+                Files.copy(
+                        file.orElseThrow(),
+                        copy.get(),
+                        StandardCopyOption.REPLACE_EXISTING,
+                        StandardCopyOption.COPY_ATTRIBUTES);
+                builder.lastGoodFile(copy.get());
+            }
+            try (ConfigWatcher<Imported> watcher = builder.start(quorate)) {
+                snapshot = Optional.of(watcher.await(client.operationTimeout()));
+                isNewest = watcher.rejection().isEmpty();
+            }
+        } finally {
+            if (copy.isPresent()) {
+                Files.deleteIfExists(copy.get());
+            }
+        }
+    }
+
+    private Imported decode(ConfigEntries entries) {
+        return ImportCodec.withoutMessages(() -> {
+            Imported values = new ImportRules(marker, environment, this::isFixed, UnaryOperator.identity())
+                    .read(entries)
+                    .imported();
+            // Spring Boot would fail on a bad level before the beans can choose an older revision.
+            List<String> problems = new LogLevels()
+                    .tryWith(
+                            RecordingSource.copy(environment, marker.location().toString(), values.properties()),
+                            new PropertyUse.Findings());
+            if (!problems.isEmpty()) {
+                throw new InvalidConfigException(problems);
+            }
+            return values;
+        });
+    }
+}

@@ -1,0 +1,128 @@
+package io.quorate.spring.internal.imports;
+
+import io.quorate.spring.internal.client.StartException;
+import io.quorate.spring.internal.trial.ExpressionGuard;
+import io.quorate.spring.internal.trial.Lookups;
+import io.quorate.spring.internal.trial.RecordingSource;
+import java.util.AbstractMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * Carries one import from the config data phase to the beans. It is the empty map of a source just above the import's
+ * values, which records the properties that Spring reads. A library that wraps the source keeps its map.
+ */
+final class ImportMarker extends AbstractMap<String, Object> {
+
+    private static final String ON_EXPRESSION =
+            "org.springframework.boot.autoconfigure.condition.OnExpressionCondition";
+
+    /** Without these, a value cannot leave a string, call a method or a getter, name a type or assign. */
+    private static final Pattern CODE = Pattern.compile("['\"()\\[=]|\\.(?!\\d)");
+
+    /** The dots in the name of a placeholder do not reach the expression. */
+    private static final Pattern PLACEHOLDER = Pattern.compile("(?<![.\\\\])\\$\\{[\\w.-]+(?=[:}])");
+
+    private static final ConfigurationPropertyName LOG_LEVELS = ConfigurationPropertyName.of("logging.level");
+
+    private final ImportLocation location;
+    private final Map<String, Object> values = new LinkedHashMap<>();
+    private final Lookups lookups = new Lookups();
+    private final Lookups inConditions = new Lookups();
+    private volatile boolean hasBeans;
+    private volatile Set<ConfigurationPropertyName> used = Set.of();
+    private @Nullable EarlyRead read;
+
+    ImportMarker(ImportLocation location) {
+        this.location = location;
+    }
+
+    /** Returns the markers of all imports, in the order of their precedence. */
+    static List<ImportMarker> all(ConfigurableEnvironment environment) {
+        return environment.getPropertySources().stream()
+                .filter(source -> source.getName().startsWith(RecordingSource.POSITION + ImportLocation.SCHEME))
+                .map(ImportMarker::of)
+                .toList();
+    }
+
+    private static ImportMarker of(PropertySource<?> source) {
+        if (source.getSource() instanceof ImportMarker marker) {
+            return marker;
+        }
+        throw new StartException(
+                source.getClass().getName() + " has replaced the " + source.getName() + ".",
+                "Let the library that has this class skip that property source.",
+                null);
+    }
+
+    /** Returns the source of the values, and then the one that goes above it. */
+    List<PropertySource<?>> sources() {
+        return List.of(
+                new MapPropertySource(location.toString(), values),
+                new RecordingSource(RecordingSource.POSITION + location, this, this::onLookup));
+    }
+
+    /** Reads the values, unless it has done so with the same settings. */
+    void load(ConfigurableEnvironment environment) {
+        EarlyRead next = new EarlyRead(this, environment, read);
+        if (read == null || !next.hasSettingsOf(read)) {
+            read = next;
+            values.clear();
+            values.putAll(next.run());
+        }
+    }
+
+    /** Returns what the config data phase has read. The conditions have all run by now. */
+    EarlyRead handOver(ConfigurableEnvironment environment) {
+        hasBeans = true;
+        used = RecordingSource.canonical(lookups.names());
+        return read == null ? new EarlyRead(this, environment, null) : read;
+    }
+
+    /** {@code @ConditionalOnExpression} runs its placeholders as code, and no {@link ExpressionGuard} sees its text. */
+    private void onLookup(String name) {
+        if (hasBeans) {
+            return;
+        }
+        lookups.add(name);
+        if (location.allows(RecordingSource.canonical(name)) && ImportLoader.isCalledBy(ON_EXPRESSION)) {
+            inConditions.add(name);
+            // Spring ignores an exception from a source. The check of the beans refuses the revision later.
+            values.entrySet()
+                    .removeIf(value -> isCode(value.getKey(), value.getValue().toString()));
+        }
+    }
+
+    /** Returns whether a condition would run a value as code. */
+    boolean isCode(String property, String value) {
+        return inConditions.find(property)
+                && CODE.matcher(PLACEHOLDER.matcher(value).replaceAll("")).find();
+    }
+
+    ImportLocation location() {
+        return location;
+    }
+
+    /** Returns the names that Spring has looked up before the client existed as a bean. */
+    Set<String> lookups() {
+        return lookups.names();
+    }
+
+    /** Returns whether code that runs only once, such as a condition, has read a property. */
+    boolean wasUsed(ConfigurationPropertyName property) {
+        return used.contains(property) && !LOG_LEVELS.isAncestorOf(property);
+    }
+
+    @Override
+    public Set<Map.Entry<String, Object>> entrySet() {
+        return Set.of();
+    }
+}

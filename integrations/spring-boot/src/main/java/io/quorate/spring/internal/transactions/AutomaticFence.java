@@ -1,0 +1,86 @@
+package io.quorate.spring.internal.transactions;
+
+import io.quorate.Quorate;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.lease.Lease;
+import io.quorate.postgres.PostgresFence;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Fences the transactions of one manager, if they run in the database of the PostgreSQL backend. */
+final class AutomaticFence {
+
+    private static final Logger log = EscapingLogger.of(AutomaticFence.class);
+
+    private final BeanFactory beans;
+    private final Object manager;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    /**
+     * Whether the manager has a plain pool that has led to the backend's database. A transaction that cannot be fenced
+     * then fails. Any other data source may choose a database for each connection.
+     */
+    private volatile boolean alwaysSameDatabase;
+
+    AutomaticFence(BeanFactory beans, Object manager) {
+        this.beans = beans;
+        this.manager = manager;
+    }
+
+    /** Protects the transaction that the manager is about to commit on this thread. */
+    void protect(List<Lease> leases) {
+        PostgresFence fence;
+        try {
+            fence = PostgresFence.of(beans.getBean(Quorate.class));
+        } catch (IllegalArgumentException otherBackend) {
+            return;
+        }
+        DataSource dataSource = dataSource();
+        if (dataSource == null
+                || !(TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder)) {
+            warn("it exposes no JDBC connection");
+            return;
+        }
+        try {
+            for (Lease lease : leases) {
+                if (alwaysSameDatabase) {
+                    fence.protect(holder.getConnection(), lease);
+                } else if (fence.protectIfSameDatabase(holder.getConnection(), lease)) {
+                    alwaysSameDatabase = dataSource.getClass().getName().equals("com.zaxxer.hikari.HikariDataSource");
+                } else {
+                    warn("it runs in another database than that of the backend");
+                }
+            }
+        } catch (SQLException e) {
+            throw new UncategorizedSQLException("protecting the transaction with a lease", null, e);
+        }
+    }
+
+    /** The managers for JDBC, JPA and Hibernate have this property, but no common interface for it. */
+    private @Nullable DataSource dataSource() {
+        BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(manager);
+        return properties.isReadableProperty("dataSource")
+                        && properties.getPropertyValue("dataSource") instanceof DataSource found
+                ? found
+                : null;
+    }
+
+    private void warn(String reason) {
+        if (!hasWarned.getAndSet(true)) {
+            log.warn(
+                    "A transaction of a {} is not fenced, so only the client checks its lease: {}",
+                    manager.getClass().getSimpleName(),
+                    reason);
+        }
+    }
+}

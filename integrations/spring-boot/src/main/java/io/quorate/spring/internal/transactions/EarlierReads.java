@@ -1,0 +1,117 @@
+package io.quorate.spring.internal.transactions;
+
+import io.quorate.spring.Locked;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.aopalliance.intercept.Joinpoint;
+import org.jspecify.annotations.Nullable;
+import org.mybatis.spring.SqlSessionHolder;
+import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Keeps a {@link Locked} method from acting on data that its thread has read before the lock. Such data is in the
+ * resources that Spring binds to the thread: persistence contexts, MyBatis sessions, and the snapshots of transactions.
+ */
+final class EarlierReads {
+
+    private final boolean hasJdbc = Transactions.isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
+    private final boolean hasJpa = Transactions.isPresent("org.springframework.orm.jpa.EntityManagerHolder");
+    private final boolean hasHibernate = hasJpa && Transactions.isPresent("org.hibernate.Session");
+    private final boolean hasMyBatis = Transactions.isPresent("org.mybatis.spring.SqlSessionHolder");
+
+    /** Called before the thread waits for a lock. */
+    void beforeLock(Method method) {
+        if (hasJpa) {
+            for (EntityManagerHolder holder : bound(EntityManagerHolder.class)) {
+                if (!hasHibernate || !EntityGuard.canWatch(holder)) {
+                    throw new StaleReadException(
+                            method,
+                            "the caller has an open EntityManager, and Quorate can check only those of Hibernate; set"
+                                    + " spring.jpa.open-in-view=false, and call the method outside a transaction");
+                }
+            }
+        }
+        if (hasMyBatis) {
+            for (SqlSessionHolder holder : bound(SqlSessionHolder.class)) {
+                holder.getSqlSession().clearCache();
+            }
+        }
+    }
+
+    /** Runs a method that has its lock. */
+    @Nullable
+    Object guard(Method method, LoadHistory history, Joinpoint call) throws Throwable {
+        return hasHibernate ? new EntityGuard(method, history).run(call) : call.proceed();
+    }
+
+    /** Throws if a running method has changed an earlier read. */
+    void beforeCommit() {
+        if (hasHibernate) {
+            EntityGuard.ofThisThread().forEach(EntityGuard::check);
+        }
+    }
+
+    /** Throws if a transaction of this thread may read from a snapshot that it has already taken. */
+    void requireNoSnapshot(Method method) {
+        if (hasJdbc && Snapshots.anyTaken()) {
+            StaleReadException refusal = new StaleReadException(
+                    method,
+                    "the caller's transaction runs above READ COMMITTED, so its snapshot"
+                            + " is older than the lock; put @Locked on the method that begins the transaction, or use"
+                            + " Isolation.READ_COMMITTED there");
+            refusal.failTransaction();
+            throw refusal;
+        }
+    }
+
+    static <T> List<T> bound(Class<T> type) {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
+    }
+
+    /** A class of its own, because {@code spring-jdbc} is optional. */
+    private static final class Snapshots {
+        private static final String ACTIVE_TRANSACTION = "25001";
+
+        static boolean anyTaken() {
+            try {
+                for (ConnectionHolder holder : bound(ConnectionHolder.class)) {
+                    if (holder.getConnectionHandle() != null && isTaken(holder.getConnection())) {
+                        return true;
+                    }
+                }
+                return false;
+            } catch (SQLException e) {
+                throw new UncategorizedSQLException("reading the isolation level before a lock", null, e);
+            }
+        }
+
+        private static boolean isTaken(Connection connection) throws SQLException {
+            if (connection.getAutoCommit()
+                    || connection.getTransactionIsolation() <= Connection.TRANSACTION_READ_COMMITTED) {
+                return false;
+            }
+            if (!"PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
+                return true;
+            }
+            // PostgreSQL accepts this default only until the first query takes the snapshot.
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("set transaction not deferrable");
+                return false;
+            } catch (SQLException e) {
+                if (!ACTIVE_TRANSACTION.equals(e.getSQLState())) {
+                    throw e;
+                }
+                return true;
+            }
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.quorate.spring.internal.transactions;
+
+import io.quorate.lease.Lease;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.Joinpoint;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+
+/** Ties the transactions of a thread to its leases. Loaded only if the application has {@code spring-tx}. */
+public final class Transactions {
+
+    private final ListableBeanFactory beans;
+    private final Supplier<List<Lease>> leasesOfThread;
+    private final OpenTransactions open = new OpenTransactions();
+    private final EarlierReads reads = new EarlierReads();
+    private final AnnotationTransactionAttributeSource annotations = new AnnotationTransactionAttributeSource(false);
+
+    public Transactions(ListableBeanFactory beans, Supplier<List<Lease>> leasesOfThread) {
+        this.beans = beans;
+        this.leasesOfThread = leasesOfThread;
+    }
+
+    static boolean isPresent(String className) {
+        return ClassUtils.isPresent(className, Transactions.class.getClassLoader());
+    }
+
+    public static boolean isBegunBy(Advisor advisor) {
+        return advisor.getAdvice() instanceof TransactionInterceptor;
+    }
+
+    /** Called before the thread waits for a lock. */
+    public void beforeLock(Method method) {
+        if (TransactionSynchronizationManager.isActualTransactionActive() && !suspendsTransaction(method)) {
+            reads.requireNoSnapshot(method);
+        }
+        reads.beforeLock(method);
+    }
+
+    /** Runs a method that has its lock, and refuses its changes to entities that were read before the lock. */
+    public @Nullable Object guard(Method method, LoadHistory history, Joinpoint call) throws Throwable {
+        return reads.guard(method, history, call);
+    }
+
+    /** Runs an action after the caller's transaction. Returns false if the method took part in none. */
+    public boolean defer(Method method, Runnable action) {
+        if (open.deferIfSeveral(action)) {
+            return true;
+        }
+        if (!TransactionSynchronizationManager.isSynchronizationActive()
+                || !TransactionSynchronizationManager.isActualTransactionActive()
+                || suspendsTransaction(method)) {
+            return false;
+        }
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                action.run();
+            }
+        });
+        return true;
+    }
+
+    private boolean suspendsTransaction(Method method) {
+        TransactionAttribute own = annotations.getTransactionAttribute(method, method.getDeclaringClass());
+        // A named manager may be another one than the caller's, whose transaction then stays open.
+        return own != null
+                && !StringUtils.hasText(own.getQualifier())
+                && (own.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                        || own.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+    }
+
+    /** Adds the check to a transaction manager, once. Ignores other beans. */
+    public void fence(Object bean) {
+        if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager) {
+            List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+            if (listeners.stream().noneMatch(each -> each instanceof CommitCheck check && check.open() == open)) {
+                boolean hasPostgres = isPresent("io.quorate.postgres.PostgresFence")
+                        && isPresent("org.springframework.jdbc.datasource.DataSourceUtils");
+                listeners.add(new CommitCheck(
+                        manager,
+                        open,
+                        reads,
+                        leasesOfThread,
+                        hasPostgres ? new AutomaticFence(beans, manager)::protect : leases -> {}));
+                manager.setTransactionExecutionListeners(listeners);
+            }
+        }
+    }
+
+    /** Follows the transactions of one manager. */
+    private record CommitCheck(
+            Object manager,
+            OpenTransactions open,
+            EarlierReads reads,
+            Supplier<List<Lease>> leasesOfThread,
+            Consumer<List<Lease>> fence)
+            implements TransactionExecutionListener {
+
+        @Override
+        public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (failure == null && transaction.isNewTransaction()) {
+                open.begun(manager, transaction);
+            }
+        }
+
+        @Override
+        public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+            open.ended(transaction);
+        }
+
+        @Override
+        public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+            open.ended(transaction);
+        }
+
+        /** Runs after all synchronizations. If it throws, the manager rolls back. */
+        @Override
+        public void beforeCommit(TransactionExecution transaction) {
+            List<Lease> leases = leasesOfThread.get();
+            if (!leases.isEmpty() && transaction.isNewTransaction() && !transaction.isReadOnly()) {
+                reads.beforeCommit();
+                leases.forEach(Lease::ensureHeld);
+                fence.accept(leases);
+            }
+        }
+    }
+}

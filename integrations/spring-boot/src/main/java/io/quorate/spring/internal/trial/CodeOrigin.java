@@ -1,0 +1,48 @@
+package io.quorate.spring.internal.trial;
+
+import java.lang.reflect.Method;
+import java.security.CodeSource;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Separates the classes that were written to hold some properties from those of libraries. A check may call the setters
+ * and constructors of the first kind only.
+ *
+ * @param declarer the class that has the annotation {@code @ConfigurationProperties}, on itself or on a method
+ */
+record CodeOrigin(Class<?> declarer) {
+
+    /** Returns the origin of a bean's annotation, which may be on the method that creates the bean. */
+    static CodeOrigin of(Class<?> type, @Nullable Method factory) {
+        boolean isOnClass = AnnotatedElementUtils.hasAnnotation(type, ConfigurationProperties.class);
+        return new CodeOrigin(factory == null || isOnClass ? type : factory.getDeclaringClass());
+    }
+
+    /** Returns whether a type and all its superclasses come from the jar and the organization of the declarer. */
+    boolean includes(Class<?> type) {
+        if (type.isInterface() || PropertyUses.isOfSpring(type)) {
+            return false;
+        }
+        Class<?> parent = type.getSuperclass();
+        // A shaded jar contains the libraries too, so the packages must also begin alike.
+        return Objects.equals(sourceOf(type), sourceOf(declarer))
+                && organizationOf(type).equals(organizationOf(declarer))
+                && (parent == null || parent == Object.class || parent == Record.class || includes(parent));
+    }
+
+    private static @Nullable CodeSource sourceOf(Class<?> type) {
+        return type.getProtectionDomain().getCodeSource();
+    }
+
+    private static List<String> organizationOf(Class<?> type) {
+        return Arrays.stream(ClassUtils.getPackageName(type).split("\\."))
+                .limit(2)
+                .toList();
+    }
+}

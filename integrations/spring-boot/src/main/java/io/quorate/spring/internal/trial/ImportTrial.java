@@ -1,0 +1,161 @@
+package io.quorate.spring.internal.trial;
+
+import static io.quorate.spring.internal.trial.RecordingSource.canonical;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/** Tries the properties of one import wherever the application uses properties, in a copy of the environment. */
+public final class ImportTrial {
+
+    private final Map<String, String> properties;
+    private final Set<String> problems = new LinkedHashSet<>();
+    private final Set<PropertyUse> failed = new HashSet<>();
+    private final PropertyUse.Findings findings = new PropertyUse.Findings();
+    private final Set<ConfigurationPropertyName> secrets = findings.secrets();
+
+    /** The properties of the import that each place has read. */
+    private final Map<PropertyUse, Set<String>> reads = new HashMap<>();
+
+    /** The names that were looked up, also those that a source of higher precedence has answered. */
+    private final Lookups wanted = new Lookups();
+
+    /** The properties that this import has now, and those of other imports. */
+    private final Set<String> present = new HashSet<>();
+
+    private final Set<String> ofOthers = new HashSet<>();
+
+    private final Set<String> lastReads = new HashSet<>();
+    private Lookups lastLookups = new Lookups();
+
+    /**
+     * Runs the trial.
+     *
+     * @param source the name of the import's property source
+     * @param unreliable the places whose problems count only if this import causes them
+     */
+    public ImportTrial(
+            String source,
+            Map<String, String> properties,
+            ConfigurableEnvironment environment,
+            List<PropertyUse> uses,
+            Set<PropertyUse> unreliable) {
+        this.properties = properties;
+        ConfigurableEnvironment copy = RecordingSource.copy(environment, imported -> {
+            boolean isOwn = imported.getName().equals(source);
+            (isOwn ? present : ofOthers).addAll(RecordingSource.imported(imported));
+            return isOwn ? RecordingSource.ofReads(source, properties, lastReads) : imported;
+        });
+        copy.getPropertySources().addFirst(new RecordingSource("lookups", Map.of(), name -> lastLookups.add(name)));
+        for (PropertyUse use : uses) {
+            lastLookups = new Lookups();
+            lastReads.clear();
+            record(use, use.tryWith(copy, findings), !unreliable.contains(use));
+        }
+        findSecondSpellings();
+        findPartsOfSecrets(copy);
+    }
+
+    /** Counts problems only if this import causes them, or if another revision of it might rescue the start. */
+    private void record(PropertyUse use, List<String> found, boolean isReliable) {
+        reads.put(use, Set.copyOf(lastReads));
+        lastLookups.names().forEach(wanted::add);
+        if (secrets.remove(ConfigurationPropertyName.EMPTY)) {
+            secrets.addAll(canonical(lastLookups.names()));
+        }
+        if (findings.unchecked().remove(ConfigurationPropertyName.EMPTY)) {
+            findings.unchecked().addAll(canonical(lastReads));
+        }
+        if (found.isEmpty()) {
+            return;
+        }
+        failed.add(use);
+        boolean isCause = !lastReads.isEmpty() || present.stream().anyMatch(lastLookups::find);
+        if (isCause
+                || (isReliable
+                        && use.reader().isNeededAtStart()
+                        && ofOthers.stream().noneMatch(lastLookups::find))) {
+            problems.addAll(found);
+        }
+    }
+
+    /** Spring uses one of two spellings and says nothing, so a publish of the other would have no effect. */
+    private void findSecondSpellings() {
+        Set<String> read = readBy(any -> true);
+        Set<ConfigurationPropertyName> used = canonical(read);
+        properties.keySet().stream()
+                .filter(property ->
+                        !read.contains(property) && isWanted(property) && used.contains(canonical(property)))
+                .forEach(property -> problems.add(property + ": occurs twice, in two spellings; remove one"));
+    }
+
+    /** The application may define a secret as a placeholder for a key of the import. */
+    private void findPartsOfSecrets(ConfigurableEnvironment copy) {
+        lastReads.clear();
+        for (ConfigurationPropertyName secret : secrets) {
+            try {
+                copy.getProperty(secret.toString());
+            } catch (IllegalArgumentException e) {
+                // The place that reads the secret reports a missing part.
+            }
+        }
+        secrets.addAll(canonical(lastReads));
+    }
+
+    public List<String> problems() {
+        return List.copyOf(problems);
+    }
+
+    public Set<PropertyUse> failed() {
+        return failed;
+    }
+
+    /** Returns the properties whose values some readers have used. */
+    public Set<String> readBy(Predicate<PropertyUse.Reader> readers) {
+        return reads.entrySet().stream()
+                .filter(use -> readers.test(use.getKey().reader()))
+                .flatMap(use -> use.getValue().stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the beans that have read one of some properties, and that a refresh can update. */
+    public Set<String> beansThatRead(Set<String> some) {
+        return reads.entrySet().stream()
+                .filter(use -> use.getValue().stream().anyMatch(some::contains))
+                .flatMap(use -> use.getKey().reader().bean().stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns whether none of some properties is missing. A trial finds no reader of a missing one. */
+    public boolean has(Set<String> some) {
+        return properties.keySet().containsAll(some);
+    }
+
+    public boolean isWanted(String property) {
+        return wanted.find(property);
+    }
+
+    public boolean isUnchecked(String property) {
+        return findings.unchecked().contains(canonical(property));
+    }
+
+    public boolean isInLibrary(String property) {
+        return findings.inLibrary().contains(canonical(property));
+    }
+
+    public boolean isSecret(String property) {
+        ConfigurationPropertyName name = canonical(property);
+        return IntStream.rangeClosed(1, name.getNumberOfElements())
+                .mapToObj(name::chop)
+                .anyMatch(secrets::contains);
+    }
+}

@@ -1,0 +1,152 @@
+package io.quorate.spring.internal.trial;
+
+import io.quorate.config.Secret;
+import java.lang.reflect.Modifier;
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * Keeps the values of a candidate away from the objects of libraries, whose setters and constructors may load a driver
+ * or open a connection. The binder still visits their properties and converts simple values, which finds typos and
+ * wrong types. This handler then drops each value, so the binder creates no such object and calls none of its methods.
+ */
+final class LibraryObjects extends AbstractBindHandler {
+
+    private static final int MAX_NESTING = 16;
+
+    private final CodeOrigin application;
+    private final PropertyUse.Findings findings;
+    private boolean hasDropped;
+
+    /** The name of the last library object that the binder has entered. */
+    private @Nullable ConfigurationPropertyName entered;
+
+    LibraryObjects(CodeOrigin application, PropertyUse.Findings findings) {
+        this.application = application;
+        this.findings = findings;
+    }
+
+    /** Returns whether each value has reached its object. */
+    boolean hasKeptAll() {
+        return !hasDropped;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The binder passes a value of the replaced type only to onSuccess, which drops it.
+    public <T> Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+        if (!isInLibrary(name) && isLibraryObject(target.getType(), context)) {
+            entered = name;
+        }
+        return isInLibrary(name) ? (Bindable<T>) harmless(name, target, context) : target;
+    }
+
+    @Override
+    public @Nullable Object onSuccess(
+            ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+        if (!isInLibrary(name)) {
+            return result;
+        }
+        hasDropped = true;
+        findings.unchecked().add(name);
+        if (!name.equals(entered)) {
+            findings.inLibrary().add(name);
+        }
+        return null;
+    }
+
+    private boolean isInLibrary(ConfigurationPropertyName name) {
+        return entered != null && (entered.equals(name) || entered.isAncestorOf(name));
+    }
+
+    /** A list counts as a whole, because the binder refuses a list whose elements are missing. */
+    private boolean isLibraryObject(ResolvableType type, BindContext context) {
+        if (context.getDepth() == 0) {
+            return !application.includes(type.toClass());
+        }
+        return !isMap(type) && !mayCreate(type, application);
+    }
+
+    /**
+     * Returns whether a check may convert a candidate to a type. A {@code PrintWriter}, for one, would empty a file.
+     */
+    static boolean mayCreate(ResolvableType type, CodeOrigin application) {
+        Class<?> element = elementOf(type);
+        return element == Object.class || isSimple(element) || application.includes(element);
+    }
+
+    /** Returns a target without the existing value, since the binder would call a getter for that. */
+    private static Bindable<?> harmless(ConfigurationPropertyName name, Bindable<?> target, BindContext context) {
+        ResolvableType type = target.getType();
+        Class<?> raw = type.toClass();
+        Bindable<?> empty = Bindable.of(type).withAnnotations(target.getAnnotations());
+        if (isSimple(raw)) {
+            return empty;
+        }
+        if (context.getDepth() > 0 && sources(context).anyMatch(each -> each.getConfigurationProperty(name) != null)) {
+            return Bindable.of(String.class);
+        }
+        if (target.getBindMethod() == BindMethod.VALUE_OBJECT) {
+            return empty.withBindMethod(BindMethod.VALUE_OBJECT);
+        }
+        boolean hasKnownProperties = PropertyUses.hasDefaultConstructor(raw)
+                && !Modifier.isAbstract(raw.getModifiers())
+                && raw != Object.class
+                && !isList(type)
+                && !isMap(type);
+        return hasKnownProperties ? empty : Bindable.mapOf(String.class, String.class);
+    }
+
+    /** Returns whether Spring converts a string to a type without loading a class or asking a name server. */
+    private static boolean isSimple(Class<?> type) {
+        return type == DataSize.class
+                || type == Secret.class
+                || type.getPackageName().equals("java.time")
+                || (BeanUtils.isSimpleValueType(type)
+                        && type != Class.class
+                        && !InetAddress.class.isAssignableFrom(type));
+    }
+
+    private static boolean isList(ResolvableType type) {
+        return type.isArray() || Collection.class.isAssignableFrom(type.toClass());
+    }
+
+    private static boolean isMap(ResolvableType type) {
+        return Map.class.isAssignableFrom(type.toClass());
+    }
+
+    /** Returns the class of a type, or that of its innermost elements if it is a container such as a list. */
+    private static Class<?> elementOf(ResolvableType type) {
+        ResolvableType element = type;
+        // The limit ends the search in a type that contains itself.
+        for (int depth = 0; depth < MAX_NESTING; depth++) {
+            if (element.isArray()) {
+                element = element.getComponentType();
+            } else if (isList(element)) {
+                element = element.asCollection().getGeneric();
+            } else if (element.toClass() == Optional.class) {
+                element = element.getGeneric();
+            } else if (isMap(element)) {
+                element = element.asMap().getGeneric(1);
+            }
+        }
+        return element.toClass();
+    }
+
+    private static Stream<ConfigurationPropertySource> sources(BindContext context) {
+        return StreamSupport.stream(context.getSources().spliterator(), false);
+    }
+}

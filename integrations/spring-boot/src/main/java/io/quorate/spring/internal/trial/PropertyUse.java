@@ -1,0 +1,53 @@
+package io.quorate.spring.internal.trial;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/** A place where the application uses properties, and that can try other values without changing a bean. */
+public interface PropertyUse {
+
+    /**
+     * Describes when a place reads its properties.
+     *
+     * @param bean the bean that a refresh updates after they have changed
+     * @param isNeededAtStart whether a problem here certainly fails the startup. A lazy bean may never be created
+     * @param followsChanges whether the place uses a new value without a restart
+     */
+    record Reader(Optional<String> bean, boolean isNeededAtStart, boolean followsChanges) {
+
+        Reader neededIf(boolean condition) {
+            return new Reader(bean, isNeededAtStart && condition, followsChanges);
+        }
+    }
+
+    /**
+     * Collects the properties that need special treatment.
+     *
+     * @param secrets each property that becomes a {@link io.quorate.config.Secret}; the empty name stands for all that
+     *     a place reads
+     * @param unchecked each property whose value a check cannot try; the empty name has the same meaning
+     * @param inLibrary each property of an object of a library, which may keep a copy of the old value
+     */
+    record Findings(
+            Set<ConfigurationPropertyName> secrets,
+            Set<ConfigurationPropertyName> unchecked,
+            Set<ConfigurationPropertyName> inLibrary) {
+
+        public Findings() {
+            this(new HashSet<>(), new HashSet<>(), new HashSet<>());
+        }
+    }
+
+    /**
+     * Reads the properties as Spring would.
+     *
+     * @return everything that is wrong, without values
+     */
+    List<String> tryWith(ConfigurableEnvironment environment, Findings findings);
+
+    Reader reader();
+}

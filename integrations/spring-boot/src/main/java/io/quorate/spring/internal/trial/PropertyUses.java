@@ -1,0 +1,317 @@
+package io.quorate.spring.internal.trial;
+
+import io.quorate.spring.ClusterScheduled;
+import io.quorate.spring.internal.annotations.AttributeParsers;
+import io.quorate.spring.internal.trial.PropertyUse.Reader;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.objenesis.SpringObjenesis;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.validation.Validator;
+import org.springframework.validation.annotation.Validated;
+
+/** Finds the places where the beans of an application use properties. It reads their definitions and creates none. */
+public final class PropertyUses {
+
+    /** An application may build strings from its requests. */
+    private static final int MAX_TEXTS = 5_000;
+
+    private static final TypeDescriptor TEXT = TypeDescriptor.valueOf(String.class);
+
+    /** The circuit breakers read their properties again after each refresh. */
+    private static final String BREAKERS = "quorate.breakers";
+
+    private final ConfigurableListableBeanFactory beans;
+    private final List<Validator> constraints;
+    private final Optional<BiPredicate<String, Class<?>>> mayRebind;
+    private final ApplicationConversionService conversion = new ApplicationConversionService();
+    private final List<PropertyUse> uses = new CopyOnWriteArrayList<>(List.of(new LogLevels()));
+    private final Map<String, Class<?>> declaredTypes = new LinkedHashMap<>();
+    private final Set<String> texts = ConcurrentHashMap.newKeySet();
+    private final List<String> inRefreshScope = new ArrayList<>();
+    private volatile boolean hasStarted;
+
+    /** The prefixes of all beans with properties, each with whether such a bean existed before the imports. */
+    private final Map<ConfigurationPropertyName, Boolean> prefixes = new HashMap<>();
+
+    /**
+     * Reads the bean definitions.
+     *
+     * @param constraints checks the constraints of a bean with {@code @Validated}
+     * @param mayRebind whether a refresh may bind the bean of a name and a class again; empty without Spring Cloud
+     *     Context
+     */
+    public PropertyUses(
+            ConfigurableListableBeanFactory beans,
+            List<Validator> constraints,
+            Optional<BiPredicate<String, Class<?>>> mayRebind) {
+        this.mayRebind = mayRebind;
+        this.beans = beans;
+        this.constraints = constraints;
+        ApplicationConversionService.addBeans(conversion, beans, ConfigurationPropertiesBinding.VALUE);
+        for (String name : beans.getBeanDefinitionNames()) {
+            Class<?> type = beans.getType(name, false);
+            boolean isProxy = beans.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(name));
+            if (type != null
+                    && !isProxy
+                    && beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition) {
+                declaredTypes.put(name, ClassUtils.getUserClass(type));
+                add(name, ClassUtils.getUserClass(type), definition);
+            }
+        }
+    }
+
+    /** Adds the classes of the beans that exist by now, where a factory method declares only an interface. */
+    public void onStarted() {
+        hasStarted = true;
+        declaredTypes.forEach((name, declared) -> {
+            boolean isRefreshed = inRefreshScope.contains(name);
+            Class<?> actual = null;
+            if (beans.containsSingleton(name)) {
+                actual = AutoProxyUtils.determineTargetClass(beans, name);
+            } else if (isRefreshed && !beans.getMergedBeanDefinition(name).isLazyInit()) {
+                // Spring Cloud would create this bean a moment later.
+                actual = AopUtils.getTargetClass(beans.getBean(name));
+            }
+            if (actual != null && ClassUtils.getUserClass(actual) != declared && !isOfSpring(actual)) {
+                addMembers(
+                        ClassUtils.getUserClass(actual),
+                        false,
+                        new Reader(Optional.of(name).filter(any -> isRefreshed), false, isRefreshed));
+            }
+        });
+        declaredTypes.clear();
+    }
+
+    /** Adds a string that Spring resolves, unless it is known. At startup, its reader keeps the result. */
+    public void addResolved(String text) {
+        if (texts.size() < MAX_TEXTS && !texts.contains(text)) {
+            boolean follows = hasStarted || !refreshedBeansInCreation().isEmpty();
+            addText("an annotation", text, TEXT, any -> {}, new Reader(Optional.empty(), false, follows));
+        }
+    }
+
+    public List<PropertyUse> all() {
+        return uses;
+    }
+
+    public boolean hasStarted() {
+        return hasStarted;
+    }
+
+    /** Returns the beans in the refresh scope that this thread is creating. */
+    public Set<String> refreshedBeansInCreation() {
+        return inRefreshScope.stream().filter(beans::isCurrentlyInCreation).collect(Collectors.toSet());
+    }
+
+    public Binder binder(ConfigurableEnvironment environment) {
+        return BindingUse.binder(environment, conversion);
+    }
+
+    /** Returns whether a refresh can replace a bean. Without a proxy, its users would keep the old one. */
+    public static boolean isInRefreshScope(ConfigurableListableBeanFactory beans, String name) {
+        return ScopedProxyUtils.isScopedTarget(name)
+                && beans.containsBeanDefinition(name)
+                && "refresh".equals(beans.getMergedBeanDefinition(name).getScope());
+    }
+
+    /** Returns whether a property belongs to a bean that was bound before the imports, such as the data source. */
+    public boolean isBoundEarly(ConfigurationPropertyName property) {
+        return prefixes.entrySet().stream()
+                .filter(prefix -> !prefix.getKey().isEmpty() && prefix.getKey().isAncestorOf(property))
+                .max(Comparator.comparingInt(prefix -> prefix.getKey().getNumberOfElements()))
+                .map(Map.Entry::getValue)
+                .orElse(false);
+    }
+
+    private void add(String name, Class<?> type, RootBeanDefinition definition) {
+        boolean isRefreshed = mayRebind.isPresent() && isInRefreshScope(beans, name);
+        if (isRefreshed) {
+            inRefreshScope.add(name);
+        }
+        Reader ofValues = new Reader(
+                Optional.of(name).filter(any -> isRefreshed),
+                (definition.isSingleton() && !definition.isLazyInit()) || "refresh".equals(definition.getScope()),
+                isRefreshed || "request".equals(definition.getScope()));
+        Method factory = definition.getResolvedFactoryMethod();
+        if (factory != null && !isOfSpring(factory.getDeclaringClass())) {
+            addParameters(factory, ofValues);
+        }
+        if (!isOfSpring(type)) {
+            addMembers(type, factory == null, ofValues);
+        }
+        ConfigurationProperties annotation = beans.findAnnotationOnBean(name, ConfigurationProperties.class, false);
+        if (annotation != null) {
+            prefixes.merge(
+                    RecordingSource.canonical(annotation.prefix()), beans.containsSingleton(name), Boolean::logicalOr);
+            boolean isValueObject = definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT;
+            CodeOrigin origin = CodeOrigin.of(type, factory);
+            boolean isOwn = origin.includes(type);
+            boolean isExact = isValueObject || (factory == null && hasDefaultConstructor(type));
+            Supplier<Bindable<?>> target = () -> isValueObject
+                    ? Bindable.of(type).withBindMethod(BindMethod.VALUE_OBJECT)
+                    : isOwn ? Bindable.ofInstance(blank(type)) : Bindable.of(type);
+            Reader reader = ofValues;
+            if (mayRebind.isPresent() && definition.isSingleton()) {
+                // A library may have copied its properties at startup, as a pool or the web server does.
+                boolean rebinds = !isValueObject && mayRebind.get().test(name, type);
+                boolean follows = (rebinds && isOwn) || annotation.prefix().equals(BREAKERS);
+                reader = new Reader(Optional.of(name).filter(any -> rebinds), reader.isNeededAtStart(), follows);
+            }
+            uses.add(new BindingUse(
+                    annotation,
+                    target,
+                    origin,
+                    validators(name, type),
+                    conversion,
+                    isExact,
+                    reader.neededIf(isExact && isOwn)));
+        }
+    }
+
+    /** Returns the validators that Spring Boot applies to a bean. */
+    private List<Validator> validators(String name, Class<?> type) {
+        List<Validator> validators = new ArrayList<>();
+        if (beans.findAnnotationOnBean(name, Validated.class, false) != null) {
+            constraints.forEach(validator -> validators.add(Validator.forInstanceOf(type, validator::validate)));
+        }
+        if (Validator.class.isAssignableFrom(type)) {
+            validators.add(Validator.forInstanceOf(type, (bean, errors) -> ((Validator) bean).validate(bean, errors)));
+        }
+        if (beans.containsBean(EnableConfigurationProperties.VALIDATOR_BEAN_NAME)) {
+            validators.add(beans.getBean(EnableConfigurationProperties.VALIDATOR_BEAN_NAME, Validator.class));
+        }
+        return validators;
+    }
+
+    private void addMembers(Class<?> type, boolean usesConstructor, Reader reader) {
+        try {
+            ReflectionUtils.doWithFields(
+                    type,
+                    field -> addValue(
+                            field,
+                            type.getSimpleName() + "." + field.getName(),
+                            () -> new TypeDescriptor(field),
+                            reader),
+                    field -> !Modifier.isStatic(field.getModifiers()) && !type.isRecord());
+            for (Constructor<?> constructor : type.getDeclaredConstructors()) {
+                addParameters(
+                        constructor, reader.neededIf(usesConstructor && type.getDeclaredConstructors().length == 1));
+            }
+            // A method with @Bean counts only if its conditions have led to a bean definition.
+            ReflectionUtils.doWithMethods(
+                    type,
+                    method -> addMethod(method, reader),
+                    ReflectionUtils.USER_DECLARED_METHODS.and(method -> !method.isAnnotationPresent(Bean.class)));
+        } catch (IllegalStateException | IllegalArgumentException | TypeNotPresentException | LinkageError e) {
+            // The class refers to an optional library that is absent.
+        }
+    }
+
+    private void addMethod(Method method, Reader reader) {
+        addParameters(method, reader.neededIf(method.isAnnotationPresent(Autowired.class)));
+        if (method.getParameterCount() == 1) {
+            addValue(method, where(method), () -> new TypeDescriptor(new MethodParameter(method, 0)), reader);
+        }
+        MergedAnnotations.from(method).stream()
+                .filter(annotation -> !Value.class.isAssignableFrom(annotation.getType()))
+                .forEach(annotation -> annotation.asMap().forEach((attribute, value) -> {
+                    for (Object element : value instanceof String[] many ? List.of(many) : List.of(value)) {
+                        if (element instanceof String text && text.contains("${")) {
+                            Optional<Consumer<String>> parser = AttributeParsers.of(annotation.getType(), attribute);
+                            addText(
+                                    where(method),
+                                    text,
+                                    TEXT,
+                                    parser.orElse(any -> {}),
+                                    new Reader(
+                                            Optional.empty(),
+                                            reader.isNeededAtStart() && parser.isPresent(),
+                                            annotation.getType().equals(ClusterScheduled.class)));
+                        }
+                    }
+                }));
+    }
+
+    private void addParameters(Executable executable, Reader reader) {
+        for (Parameter parameter : executable.getParameters()) {
+            addValue(
+                    parameter,
+                    where(executable),
+                    () -> new TypeDescriptor(MethodParameter.forParameter(parameter)),
+                    reader);
+        }
+    }
+
+    private void addValue(AnnotatedElement element, String where, Supplier<TypeDescriptor> type, Reader reader) {
+        MergedAnnotation<Value> value = MergedAnnotations.from(element).get(Value.class);
+        if (value.isPresent()) {
+            addText(where, value.getString("value"), type.get(), any -> {}, reader);
+        }
+    }
+
+    private void addText(String where, String text, TypeDescriptor type, Consumer<String> parser, Reader reader) {
+        texts.add(text);
+        uses.add(new PlaceholderUse(where, text, type, parser, reader, beans));
+    }
+
+    private static String where(Executable executable) {
+        return executable.getDeclaringClass().getSimpleName()
+                + (executable instanceof Method ? "." + executable.getName() : "");
+    }
+
+    static boolean isOfSpring(Class<?> type) {
+        return type.getName().startsWith("org.springframework.");
+    }
+
+    public static boolean hasDefaultConstructor(Class<?> type) {
+        return Arrays.stream(type.getDeclaredConstructors())
+                .anyMatch(constructor -> constructor.getParameterCount() == 0);
+    }
+
+    private static Object blank(Class<?> type) {
+        return hasDefaultConstructor(type) ? BeanUtils.instantiateClass(type) : new SpringObjenesis().newInstance(type);
+    }
+}

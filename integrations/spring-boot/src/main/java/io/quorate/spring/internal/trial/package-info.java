@@ -1,0 +1,11 @@
+/**
+ * Tries the values of an import before the application gets them. Internal.
+ *
+ * <p>{@code PropertyUses} finds the places that read properties, each a {@code PropertyUse}. An {@code ImportTrial}
+ * lets all of them read a candidate revision in a copy of the environment. That shows bad values, unknown keys, and the
+ * beans that a change affects. {@code ExpressionGuard} keeps imported values from running as code in all other places.
+ */
+@NullMarked
+package io.quorate.spring.internal.trial;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.spring.autoconfigure;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,319 @@
+package io.quorate.spring.internal.imports;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.Key;
+import io.quorate.config.ConfigEntries;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.job.ScheduledJob;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.spring.ClusterScheduled;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.Assert;
+
+/** The beans follow changes, and the status names the keys that they do not follow. */
+final class ImportRefreshTest extends ImportFixture {
+
+    private static final String IMPORT = "quorate:prices?prefix=shop";
+
+    static class Pool {
+        private int size = 1;
+
+        public int getSize() {
+            return size;
+        }
+
+        public void setSize(int size) {
+            this.size = size;
+        }
+    }
+
+    static class Shipping implements InitializingBean {
+        private final Pool pool = new Pool();
+        private final Map<String, Integer> admins = new HashMap<>(Map.of("root", 0));
+        private List<String> zones = List.of("eu");
+        private @Nullable String carrier;
+        private @Nullable String note;
+        private int days = 3;
+        private int initializations;
+
+        @Override
+        public void afterPropertiesSet() {
+            initializations++;
+            Assert.state(days != 13, "unlucky");
+        }
+
+        Pool getPool() {
+            return pool;
+        }
+
+        Map<String, Integer> getAdmins() {
+            return admins;
+        }
+
+        List<String> getZones() {
+            return zones;
+        }
+
+        void setZones(List<String> zones) {
+            this.zones = zones;
+        }
+
+        void setCarrier(String carrier) {
+            this.carrier = carrier;
+        }
+
+        void setNote(String note) {
+            this.note = note;
+        }
+
+        void setDays(int days) {
+            this.days = days;
+        }
+
+        @Override
+        public String toString() {
+            return days + " " + carrier + " " + note + " " + zones + " " + new TreeMap<>(admins) + " " + pool.getSize();
+        }
+    }
+
+    @ConfigurationProperties("shop.switches")
+    record Switches(@DefaultValue("true") boolean checkoutEnabled) {}
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableConfigurationProperties(Switches.class)
+    static class Shop {
+        final List<String> created = new CopyOnWriteArrayList<>();
+        final List<Set<String>> events = new CopyOnWriteArrayList<>();
+
+        @Value("${shop.greeting:hello}")
+        String greeting = "";
+
+        @Bean
+        @ConfigurationProperties("shop.shipping")
+        Shipping shipping() {
+            Shipping shipping = new Shipping();
+            shipping.setCarrier("post");
+            return shipping;
+        }
+
+        @Bean
+        @RefreshScope
+        IntSupplier discount(@Value("${shop.discount:0}") int discount) {
+            created.add("discount");
+            Assert.state(discount != 13, "unlucky");
+            return () -> discount;
+        }
+
+        @Bean
+        @RefreshScope
+        Supplier<String> label(Shipping shipping) {
+            created.add("label");
+            String label = shipping.toString();
+            return () -> label;
+        }
+
+        @Bean
+        @RefreshScope
+        LongSupplier tax(Environment environment) {
+            created.add("tax");
+            long tax = environment.getProperty("shop.tax", Long.class, 0L);
+            return () -> tax;
+        }
+
+        @Bean
+        String currency(Environment environment) {
+            return environment.getProperty("shop.currency", "EUR");
+        }
+
+        @Scheduled(cron = "${shop.report:-}")
+        void report() {}
+
+        @EventListener
+        void on(EnvironmentChangeEvent event) {
+            events.add(event.getKeys());
+        }
+    }
+
+    static class Jobs {
+        final AtomicInteger runs = new AtomicInteger();
+
+        @ClusterScheduled(name = "stock", cron = "${shop.stock:-}")
+        void countStock() {
+            runs.incrementAndGet();
+        }
+    }
+
+    static class Fee implements IntSupplier {
+        @Value("${shop.fee:1}")
+        int fee;
+
+        @Override
+        public int getAsInt() {
+            return fee;
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class BehindAnInterface {
+        @Bean
+        @RefreshScope
+        IntSupplier fee() {
+            return new Fee();
+        }
+    }
+
+    @Test
+    void refreshedBeanBehindAnInterfaceIsChecked() throws InterruptedException {
+        IntSupplier fee =
+                start(BehindAnInterface.class, "quorate:prices?allow=shop").getBean(IntSupplier.class);
+
+        assertRefused(set("shop.fee", "abc"), "shop.fee: the value is not a valid int");
+
+        assertThat(apply(set("shop.fee", "2")).restartKeys()).isEmpty();
+        assertThat(fee.getAsInt()).isEqualTo(2);
+    }
+
+    @Test
+    void statusNamesTheKeysThatNeedARestart() throws InterruptedException {
+        prices.publish(set("greeting", "moin"));
+        start(Shop.class, IMPORT);
+        ConfigUpdate update = set("switches.checkout-enabled", "false")
+                .set("report", "0 0 0 * * *")
+                .set("currency", "CHF")
+                .remove("greeting")
+                .setAll(Map.of("discount", "5", "tax", "7", "shipping.days", "4"));
+        List<String> kept = List.of("currency", "greeting", "report", "switches.checkout-enabled");
+
+        assertThat(prices.check(update).restartKeys()).containsExactlyElementsOf(kept);
+        assertThat(apply(update).restartKeys()).isEqualTo(kept);
+        assertThat(apply(set("discount", "6")).restartKeys()).isEqualTo(kept);
+        assertThat(prices.status().toString()).startsWith("0 of 1 instances run revision 3");
+
+        assertThat(apply(ConfigUpdate.rollbackTo(1)).runs(4)).isTrue();
+    }
+
+    @Test
+    void beansNeedARestartWithoutARefresh() throws InterruptedException {
+        prices.publish(set("discount", "1"));
+        ApplicationContext shop = start(Shop.class, IMPORT, "--spring.cloud.refresh.never-refreshable=shipping");
+        assertThat(apply(set("shipping.days", "4")).restartKeys()).containsExactly("shipping.days");
+        assertThat(shop.getBean(Shipping.class).days).isEqualTo(3);
+
+        start(Plain.class, IMPORT, "--spring.cloud.refresh.enabled=false");
+        assertThat(prices.check(set("pool.size", "2")).restartKeys()).contains("pool.size");
+    }
+
+    static class Plain {
+        @Bean
+        @ConfigurationProperties("shop.pool")
+        Pool pool() {
+            return new Pool();
+        }
+    }
+
+    @Test
+    void refreshTouchesOnlyTheBeansWhoseKeysChanged() throws InterruptedException {
+        ApplicationContext context = start(Shop.class, IMPORT);
+        Shop shop = context.getBean(Shop.class);
+        shop.created.clear();
+
+        apply(set("discount", "5"));
+        assertThat(shop.created).containsExactly("discount");
+        assertThat(shop.events).containsExactly(Set.of("shop.discount"));
+        assertThat(context.getBean(Shipping.class).initializations).isOne();
+
+        apply(set("tax", "7"));
+        apply(set("shipping.days", "4"));
+        assertThat(shop.created).containsExactly("discount", "tax", "label");
+        assertThat(context.getBean(IntSupplier.class).getAsInt()).isEqualTo(5);
+        assertThat(context.getBean(LongSupplier.class).getAsLong()).isEqualTo(7);
+        assertThat(context.getBean("label", Supplier.class).get()).isEqualTo("4 post null [eu] {root=0} 1");
+    }
+
+    @Test
+    void removalRestoresTheValueOfABeanWithSetters() throws InterruptedException {
+        prices.publish(set("shipping.days", "5").set("shipping.admins.ann", "1").set("shipping.carrier", "ship"));
+        Shipping shipping = start(Shop.class, IMPORT).getBean(Shipping.class);
+
+        apply(set("shipping.note", "fragile")
+                .set("shipping.zones[0]", "us")
+                .set("shipping.pool.size", "9")
+                .set("shipping.admins.bob", "2")
+                .remove("shipping.admins.ann"));
+        assertThat(shipping).hasToString("5 ship fragile [us] {bob=2, root=0} 9");
+
+        apply(ConfigUpdate.rollbackTo(1));
+        assertThat(shipping).hasToString("5 ship null [eu] {ann=1, root=0} 1");
+
+        apply(ConfigUpdate.replaceAll(ConfigEntries.EMPTY));
+        assertThat(shipping).hasToString("3 post null [eu] {root=0} 1");
+    }
+
+    @Test
+    void instanceReportsAChangeThatABeanFailsOn() throws InterruptedException {
+        ApplicationContext shop = start(Shop.class, IMPORT);
+        for (String key : List.of("discount", "shipping.days")) {
+            assertThat(apply(set(key, "13")).problem()).get().asString().contains("failed to apply it");
+            // Another key does not repair the bean.
+            assertThat(apply(set("tax", String.valueOf(key.length()))).problem())
+                    .isPresent();
+            assertThat(apply(ConfigUpdate.create().remove(key)).problem()).isEmpty();
+        }
+        assertThat(shop.getBean(IntSupplier.class).getAsInt()).isZero();
+        assertThat(shop.getBean(LongSupplier.class).getAsLong()).isEqualTo(13);
+        assertThat(shop.getBean(Shipping.class).days).isEqualTo(3);
+    }
+
+    @Test
+    void jobFollowsItsProperty() throws InterruptedException {
+        Jobs jobs = start(Jobs.class, IMPORT, "--spring.cloud.refresh.enabled=false")
+                .getBean(Jobs.class);
+        ScheduledJob view = operator.scheduledJob("stock", after -> Optional.empty(), run -> {});
+
+        assertThat(apply(set("stock", "0 0 0 1 1 *")).runs(1)).isTrue();
+        await().atMost(LIMIT).until(() -> view.view().toString().contains("0 0 0 1 1 *"));
+        assertThat(apply(set("stock", "0 0 0 2 1 *")).runs(2)).isTrue();
+        await().atMost(LIMIT).until(() -> view.view().toString().contains("0 0 0 2 1 *") && instancesOfJob() == 1);
+
+        assertThat(apply(set("stock", "-")).runs(3)).isTrue();
+        await().atMost(LIMIT).until(() -> instancesOfJob() == 0);
+        assertThat(jobs.runs).hasValue(0);
+
+        assertThat(apply(set("stock", "* * * * * *")).runs(4)).isTrue();
+        await().atMost(LIMIT).until(() -> jobs.runs.get() > 0);
+    }
+
+    private long instancesOfJob() throws InterruptedException {
+        RecipeContext context = operator.context();
+        return context.await("reading", () -> context.call(session -> session.snapshot(Key.ROOT))).entries().stream()
+                .filter(entry -> entry.isSessionOwned() && entry.key().startsWith(ScheduledJob.QUEUES))
+                .count();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.spring.internal.transactions;
+
+import org.jspecify.annotations.NullMarked;
