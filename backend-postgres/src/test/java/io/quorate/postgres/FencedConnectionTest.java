@@ -15,14 +15,21 @@ import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Generation;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.PGConnection;
+import org.postgresql.jdbc.AutoSave;
 
 /** The fence on connections with other roles and to other databases. */
 final class FencedConnectionTest extends PoolTest {
@@ -93,6 +100,68 @@ final class FencedConnectionTest extends PoolTest {
         assertThat(SharedDatabase.run(
                         tenant, "select current_user, current_setting('idle_in_transaction_session_timeout')"))
                 .isEqualTo("pg_monitor 1d");
+    }
+
+    /** A pool lends the connection again, so no setting, role, lock or table may outlast the transaction. */
+    @ParameterizedTest
+    @CsvSource({"none, NEVER", "pg_monitor, NEVER", "pg_monitor, ALWAYS"})
+    void fenceLeavesNothingOnTheConnection(String role, AutoSave autosave) throws Exception {
+        pool.driver.setUser("postgres");
+        pool.driver.setAutosave(autosave);
+        Connection pooled = pool.source.getConnection();
+        // The first use of PL/pgSQL adds its own settings to the list.
+        SharedDatabase.run(pooled, "do 'begin end'; set role " + role);
+        pooled.commit();
+        List<String> before = stateOf(pooled);
+        List<Method> ways = Stream.of(PostgresFence.class.getMethods())
+                .filter(method -> List.of(method.getParameterTypes()).equals(List.of(Connection.class, Lease.class)))
+                .toList();
+        assertThat(ways).isNotEmpty();
+
+        for (Method protect : ways) {
+            for (PostgresFence each : List.of(fence, fence.withIdleTimeout(Duration.ofDays(1)))) {
+                for (String steps :
+                        List.of("protect commit", "protect rollback", "lose protect", "protect lose commit")) {
+                    try (LockLease held = client.lock("b").acquire()) {
+                        Throwable refusal = catchThrowable(() -> {
+                            for (String step : steps.split(" ", -1)) {
+                                switch (step) {
+                                    case "protect" -> protect.invoke(each, pooled, held);
+                                    case "lose" ->
+                                        run("select quorate.delete_key('"
+                                                + held.guard().key() + "')");
+                                    case "commit" -> pooled.commit();
+                                    default -> pooled.rollback();
+                                }
+                            }
+                        });
+                        pooled.rollback();
+
+                        assertThat(refusal != null).as("%s: %s", steps, refusal).isEqualTo(steps.contains("lose"));
+                        assertThat(stateOf(pooled))
+                                .as("%s: %s", protect.getName(), steps)
+                                .containsExactlyInAnyOrderElementsOf(before);
+                    }
+                }
+            }
+        }
+    }
+
+    /** Returns all that the next borrower could notice. The list of settings omits the role and custom ones. */
+    private static List<String> stateOf(Connection connection) throws SQLException {
+        String server = SharedDatabase.run(connection, """
+                select name || '=' || setting from pg_settings
+                union all select 'role=' || current_user || '/' || coalesce(current_setting('quorate_fence.role', true), '')
+                union all select 'lock=' || objid from pg_locks where pid = pg_backend_pid() and locktype = 'advisory'
+                union all select 'table=' || relname from pg_class where relnamespace = pg_my_temp_schema()
+                union all select 'channel=' || pg_listening_channels()
+                union all select 'cursor=' || name from pg_cursors where is_holdable""");
+        connection.rollback();
+        List<Object> driver = List.of(
+                connection.getAutoCommit(),
+                connection.getNetworkTimeout(),
+                connection.unwrap(PGConnection.class).getAutosave());
+        return List.of((server + ", " + driver).split(", ", -1));
     }
 
     @Test

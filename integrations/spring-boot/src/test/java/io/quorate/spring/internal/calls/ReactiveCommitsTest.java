@@ -5,16 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.OwnershipLostException;
 import io.quorate.embedded.testing.VirtualEnsemble;
+import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
+import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.Locked;
 import io.quorate.spring.internal.annotations.BareApplication;
+import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
@@ -23,8 +31,10 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import org.springframework.util.ReflectionUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
 
 /** The commits of reactive transactions under locks, in virtual time. The Kotlin tests use a real database. */
 final class ReactiveCommitsTest {
@@ -56,9 +66,28 @@ final class ReactiveCommitsTest {
         }
     }
 
-    static class Orders {
+    public static class Orders {
         @Locked("#{#p0}")
         public Mono<Void> locked(String name, @Nullable LockLease lease, Function<LockLease, Mono<Void>> work) {
+            return work.apply(requireNonNull(lease));
+        }
+
+        @Locked("a")
+        @Transactional
+        public Mono<Void> lockedWrite(@Nullable Lease lease, Function<Lease, Mono<Void>> work) {
+            return work.apply(requireNonNull(lease));
+        }
+
+        @LeaderOnly("a")
+        @Transactional
+        public Mono<Void> leaderWrite(@Nullable Lease lease, Function<Lease, Mono<Void>> work) {
+            return work.apply(requireNonNull(lease));
+        }
+
+        @LeaderOnly("a")
+        @Locked("a")
+        @Transactional
+        public Mono<Void> lockedLeaderWrite(@Nullable Lease lease, Function<Lease, Mono<Void>> work) {
             return work.apply(requireNonNull(lease));
         }
 
@@ -106,6 +135,55 @@ final class ReactiveCommitsTest {
 
     private static Mono<Void> lose(LockLease lease) {
         return Mono.fromRunnable(lease::closeAsync);
+    }
+
+    static Stream<Method> guardedWrites() {
+        return Stream.of(Orders.class.getMethods())
+                .filter(method -> method.getName().endsWith("Write"));
+    }
+
+    /** No state may survive a subscription, because operators such as {@code retry} subscribe to one Mono again. */
+    @ParameterizedTest
+    @MethodSource("guardedWrites")
+    void eachSubscriptionRunsAsANewCall(Method method) {
+        ensemble.clock().advance(Duration.ofSeconds(1));
+        for (int concurrency : List.of(1, 3)) {
+            List<String> ofNewCalls = subscribeThrice(method, concurrency, Mono::defer);
+
+            assertThat(subscribeThrice(method, concurrency, Supplier::get)).isEqualTo(ofNewCalls);
+            assertThat(ofNewCalls).contains("subscriber 2: held=true, transaction=true", "2 commits");
+        }
+    }
+
+    /** Returns all that the subscriptions to a call see. The first one fails. */
+    private List<String> subscribeThrice(Method method, int concurrency, Function<Supplier<Mono<?>>, Mono<?>> toMono) {
+        List<String> seen = new ArrayList<>();
+        Function<Lease, Mono<Void>> work = lease -> {
+            seen.add("method invoked");
+            return Mono.deferContextual(context -> {
+                int subscriber = context.get("subscriber");
+                seen.add("subscriber %d: held=%b, transaction=%b"
+                        .formatted(subscriber, lease.isHeld(), ReactiveTransactions.isActive(context)));
+                CompletableFuture<Void> pause = new CompletableFuture<>();
+                ensemble.clock().after(Duration.ofSeconds(1), () -> pause.complete(null));
+                return Mono.fromFuture(pause)
+                        .then(subscriber == 0 ? Mono.error(new IllegalStateException()) : Mono.empty());
+            });
+        };
+        Mono<?> call =
+                toMono.apply(() -> (Mono<?>) requireNonNull(ReflectionUtils.invokeMethod(method, orders, null, work)));
+        manager.commits = 0;
+
+        Flux.range(0, 3)
+                .flatMap(
+                        subscriber -> call.contextWrite(Context.of("subscriber", subscriber))
+                                .materialize(),
+                        concurrency)
+                .subscribe(end -> seen.add(end.toString()));
+        ensemble.clock().advance(Duration.ofSeconds(10));
+
+        seen.add(manager.commits + " commits");
+        return seen;
     }
 
     @Test
