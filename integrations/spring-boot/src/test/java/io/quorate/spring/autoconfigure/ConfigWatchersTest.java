@@ -8,6 +8,7 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.DefaultValue;
 import io.quorate.spring.ConfigWatchers;
+import io.quorate.support.Gate;
 import jakarta.validation.Validation;
 import jakarta.validation.Validator;
 import jakarta.validation.constraints.Max;
@@ -85,6 +86,7 @@ final class ConfigWatchersTest {
     }
 
     @Test
+    @Gate
     void startNeedsAValue() {
         List<String> options = List.of("quorate.operation-timeout=3s");
         application

@@ -12,12 +12,14 @@ import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.Locked;
 import io.quorate.spring.internal.annotations.RefusedAnnotationsTest.Refused;
+import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
@@ -25,11 +27,13 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.CommandLineRunner;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.http.ResponseEntity;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Each alternative of the rules for methods. {@link RefusedAnnotationsTest} shows that the startup applies them. */
@@ -136,6 +140,52 @@ final class MethodRulesTest {
         @Refused("asynchronous")
         @Locked("a")
         abstract CompletableFuture<ResponseEntity<Callable<String>>> wrapped();
+
+        @Refused("@Async")
+        @Locked("a")
+        @Async
+        abstract void background();
+
+        @Refused("asynchronous")
+        @Locked("a")
+        abstract ResponseEntity<Flow.Publisher<String>> streamed();
+
+        @Refused("asynchronous")
+        @Locked("a")
+        abstract Mono<ResponseEntity<Flux<String>>> fluxInMono();
+
+        @Refused("without a result")
+        @LeaderOnly("a")
+        abstract Mono<String> reactiveValue();
+
+        @Refused("inject CurrentLease")
+        @LeaderOnly("a")
+        @Scheduled(fixedRate = 1)
+        abstract Mono<Void> reactiveTerm(Leadership term);
+
+        @Refused("inject CurrentLease")
+        @LeaderOnly("a")
+        @EventListener
+        abstract void listenerTerm(Leadership term);
+
+        @Refused("neither waits")
+        @LeaderOnly("a")
+        @Scheduled(fixedRate = 1)
+        abstract CompletableFuture<Void> scheduledFuture();
+
+        @Refused("lifecycle")
+        @Locked("a")
+        @PostConstruct
+        abstract void begin();
+
+        @Refused("at the start")
+        @LeaderOnly("a")
+        @EventListener(ApplicationReadyEvent.class)
+        abstract void onReady();
+
+        @Refused("supplies no Leadership")
+        @Locked("a")
+        abstract void termOfALock(Leadership term);
     }
 
     @Async

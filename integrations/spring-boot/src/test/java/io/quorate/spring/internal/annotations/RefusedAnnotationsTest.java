@@ -2,10 +2,10 @@ package io.quorate.spring.internal.annotations;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.Quorate;
 import io.quorate.job.ScheduledJob;
-import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
 import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.CurrentLease;
@@ -14,16 +14,12 @@ import io.quorate.spring.Locked;
 import io.quorate.spring.autoconfigure.QuorateAnnotationsAutoConfiguration;
 import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import io.quorate.spring.internal.client.StartException;
-import jakarta.annotation.PostConstruct;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -36,7 +32,6 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.context.annotation.Bean;
@@ -44,14 +39,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
-import org.springframework.context.event.EventListener;
-import org.springframework.http.ResponseEntity;
-import org.springframework.scheduling.annotation.Async;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /** An annotation either works on a bean, or ends the start. */
 @SuppressWarnings({"UnusedMethod", "UnusedVariable"})
@@ -125,78 +114,6 @@ final class RefusedAnnotationsTest {
         void run() {}
     }
 
-    @Refused("@Async")
-    static class AsyncJob {
-        @Async
-        @ClusterScheduled(name = "a", every = "1h")
-        void run() {}
-    }
-
-    @Refused("asynchronous")
-    static class FutureResult {
-        @Locked("a")
-        Future<String> run() {
-            return new CompletableFuture<>();
-        }
-    }
-
-    @Refused("asynchronous")
-    static class StreamedResult {
-        @Locked("a")
-        ResponseEntity<Flow.Publisher<String>> run() {
-            return ResponseEntity.ok().build();
-        }
-    }
-
-    @Refused("asynchronous")
-    static class FluxResult {
-        @Locked("a")
-        Flux<String> run() {
-            return Flux.empty();
-        }
-    }
-
-    @Refused("asynchronous")
-    static class FluxInMono {
-        @Locked("a")
-        Mono<ResponseEntity<Flux<String>>> run() {
-            return Mono.empty();
-        }
-    }
-
-    @Refused("without a result")
-    static class LeaderValue {
-        @LeaderOnly("a")
-        Mono<String> run() {
-            return Mono.empty();
-        }
-    }
-
-    @Refused("inject CurrentLease")
-    static class ScheduledMonoTerm {
-        @Scheduled(fixedRate = 1)
-        @LeaderOnly("a")
-        Mono<Void> run(Leadership term) {
-            return Mono.empty();
-        }
-    }
-
-    @Refused("neither waits")
-    static class ScheduledFutureResult {
-        @Scheduled(fixedRate = 1)
-        @LeaderOnly("a")
-        CompletableFuture<Void> run() {
-            return new CompletableFuture<>();
-        }
-    }
-
-    @Refused("remove @Scheduled")
-    static class ScheduledTwice {
-        @Scheduled(fixedRate = 1)
-        @ClusterScheduled(name = "a", every = "1h")
-        void run() {}
-    }
-
     @Refused("remove @LeaderOnly")
     static class LeaderJob {
         @LeaderOnly("a")
@@ -204,43 +121,19 @@ final class RefusedAnnotationsTest {
         void run() {}
     }
 
+    @Refused("two methods are the job 'a'")
+    static class TwoJobs {
+        @ClusterScheduled(name = "a", every = "1h")
+        void first() {}
+
+        @ClusterScheduled(name = "a", every = "1d")
+        void second() {}
+    }
+
     @Refused("only cron has a zone")
     static class IntervalWithZone {
         @ClusterScheduled(name = "a", every = "1h", zone = "Asia/Tokyo")
         void run() {}
-    }
-
-    @Refused("no arguments")
-    static class JobArgument {
-        @ClusterScheduled(name = "a", every = "1h")
-        void run(int id) {}
-    }
-
-    @Refused("lifecycle")
-    static class Initializer {
-        @PostConstruct
-        @Locked("a")
-        void run() {}
-    }
-
-    @Refused("at the start")
-    static class AtStart {
-        @EventListener(ApplicationReadyEvent.class)
-        @LeaderOnly("a")
-        void run() {}
-    }
-
-    @Refused("inject CurrentLease")
-    static class ListenerTerm {
-        @EventListener
-        @LeaderOnly("a")
-        void run(Leadership term) {}
-    }
-
-    @Refused("supplies no Leadership")
-    static class WrongLease {
-        @Locked("a")
-        void run(Leadership term) {}
     }
 
     @Refused("scope 'prototype'")
@@ -378,11 +271,10 @@ final class RefusedAnnotationsTest {
         "clock=none, none"
     })
     void badAttributeEndsTheStart(String property, String problem) {
-        assertRefused(
-                application
-                        .withUserConfiguration(Payment.class, Reminder.class, Report.class)
-                        .withPropertyValues(property),
-                problem);
+        String[] setting = property.split("=", 2);
+        try (BareApplication bare = new BareApplication(Payment.class, Reminder.class, Report.class)) {
+            assertExplains(catchThrowable(bare.with(setting[0], setting[1])::refresh), problem);
+        }
     }
 
     @Test

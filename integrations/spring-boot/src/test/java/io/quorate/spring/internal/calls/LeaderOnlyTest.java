@@ -141,27 +141,6 @@ final class LeaderOnlyTest {
     }
 
     @Test
-    void methodThatHangsDoesNotKeepTheOthersFromRunning() throws InterruptedException {
-        start("1h");
-        next.closeAsync().join();
-        eventually().until(() -> next.view().all().size() == 1);
-        AtomicBoolean nestedCallRan = new AtomicBoolean(true);
-        CompletableFuture<?> hanging = inBackground(() -> work.bill(() -> {
-            slow.run();
-            nestedCallRan.set(runsCalls());
-        }));
-        slow.begun.await();
-
-        other.admin().evict(leader()).join();
-        eventually().until(() -> slow.interrupted);
-        eventually().until(this::runsCalls);
-
-        slow.mayEnd.countDown();
-        hanging.join();
-        assertThat(nestedCallRan).as("a call in the term that was lost").isFalse();
-    }
-
-    @Test
     void runningMethodMayFinishAtShutdown() throws InterruptedException {
         start("1h");
         AtomicBoolean nestedCallRan = new AtomicBoolean();

@@ -70,6 +70,7 @@ final class LockNameTest {
     void nameJoinsArgumentsAndBeans() {
         assertThat(name("#{@'a.b'}/#{#order.id}/#{#p0.region}/#{#a1.![#this][0]}/#{#other.empty}#orders", List.of(1)))
                 .isEqualTo("acme/7/eu/1/false#orders");
+        assertThatThrownBy(() -> name("#{#order.detail}", "")).hasMessageContaining("is null");
         assertThatThrownBy(() -> name("#{#other.id}", "")).isInstanceOf(EvaluationException.class);
     }
 

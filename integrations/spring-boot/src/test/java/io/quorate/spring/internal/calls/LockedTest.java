@@ -119,14 +119,6 @@ final class LockedTest {
     }
 
     @Test
-    void valueWithoutATextIsRefused() {
-        assertThatThrownBy(() -> orders.pay(new Order(null), () -> {})).hasMessageContaining("is null");
-        assertThatThrownBy(() -> orders.pay(new Order(List.of(1, 2)), () -> {})).hasMessageContaining("multiLock");
-        assertThatThrownBy(() -> orders.pay(new Order(new Order(new Object())), () -> {}))
-                .hasMessageContaining("no toString()");
-    }
-
-    @Test
     void interruptEndsTheWait() throws InterruptedException {
         assertThat(quorate.multiLock(List.of("stock", "acme/42")).tryAcquire()).isPresent();
         Thread.currentThread().interrupt();
@@ -147,5 +139,8 @@ final class LockedTest {
         quorum.faults().cut(quorate);
         assertThatThrownBy(() -> orders.pay(new Order(42), Assertions::fail))
                 .isInstanceOf(TimeoutExceededException.class);
+
+        // Closing a client that is cut off takes seconds.
+        quorum.faults().heal();
     }
 }

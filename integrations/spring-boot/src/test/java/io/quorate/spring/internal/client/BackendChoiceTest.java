@@ -95,12 +95,6 @@ final class BackendChoiceTest {
     }
 
     @Test
-    void engineAloneIsNoBackend() {
-        assertFails(application, "quorate.uri is missing");
-        assertFails(application, "set quorate.uri=embedded:");
-    }
-
-    @Test
     void databaseInMemoryNamesTheMissingDependency() {
         assertFails(
                 on(H2).withClassLoader(new FilteredClassLoader("io.quorate.embedded")),

@@ -17,8 +17,6 @@ import io.quorate.micrometer.MemberMetrics;
 import io.quorate.micrometer.QuorateMetrics;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
-import io.quorate.spring.ClusterScheduled;
-import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.QuorateBuilderCustomizer;
 import io.quorate.spring.QuorateConnectionDetails;
 import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
@@ -46,7 +44,6 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ReflectionUtils;
 
@@ -164,35 +161,6 @@ final class QuorateAutoConfigurationTest {
         });
     }
 
-    static class TwoReports {
-
-        @ClusterScheduled(name = "report", every = "1h")
-        void first() {}
-
-        @ClusterScheduled(name = "report", every = "1d")
-        void second() {}
-    }
-
-    static class Total {
-
-        @LeaderOnly("total")
-        int total() {
-            return 1;
-        }
-    }
-
-    @Test
-    void annotationsThatCannotWorkEndTheStart() {
-        embedded.withBean(TwoReports.class)
-                .run(context -> assertThat(context.getStartupFailure())
-                        .rootCause()
-                        .hasMessageContaining("two methods are the job 'report'"));
-        embedded.withBean(Total.class)
-                .run(context -> assertThat(context.getStartupFailure())
-                        .rootCause()
-                        .hasMessageContaining("@LeaderOnly is for methods without a result"));
-    }
-
     @Test
     void unreachableBackendEndsTheStart() {
         application.withPropertyValues(UNREACHABLE).run(context -> {
@@ -273,32 +241,16 @@ final class QuorateAutoConfigurationTest {
     void eachListenerReceivesTheEvents() {
         List<Object> first = new CopyOnWriteArrayList<>();
         List<Object> second = new CopyOnWriteArrayList<>();
+        List<Object> third = new CopyOnWriteArrayList<>();
         embedded.withBean("first", QuorateListener.class, () -> event -> {
                     first.add(event);
                     throw new IllegalStateException("a listener of the test");
                 })
                 .withBean("second", QuorateListener.class, () -> second::add)
+                .withBean(QuorateBuilderCustomizer.class, () -> options -> options.listener(third::add))
                 .run(context ->
                         context.getBean(Quorate.class).lock("a").acquire().close());
-        assertThat(first).isNotEmpty().isEqualTo(second);
-    }
-
-    @Test
-    void listenersReceiveTheEventsDespiteOtherOptions() {
-        List<Object> own = new CopyOnWriteArrayList<>();
-        List<Object> bean = new CopyOnWriteArrayList<>();
-        ApplicationContextRunner listening = embedded.withBean(QuorateListener.class, () -> bean::add);
-        ContextConsumer<ApplicationContext> use =
-                context -> context.getBean(Quorate.class).lock("a").acquire().close();
-
-        listening.run(use);
-        assertThat(bean).isNotEmpty();
-
-        bean.clear();
-        listening
-                .withBean(QuorateBuilderCustomizer.class, () -> options -> options.listener(own::add))
-                .run(use);
-        assertThat(bean).isNotEmpty().isEqualTo(own);
+        assertThat(first).isNotEmpty().isEqualTo(second).isEqualTo(third);
     }
 
     @Test

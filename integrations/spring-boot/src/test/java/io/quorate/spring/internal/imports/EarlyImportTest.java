@@ -24,6 +24,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 /** An import arrives before the conditions, but cannot change how it is loaded. */
+@Gate
 final class EarlyImportTest extends EarlyImportFixture {
 
     private static final String IMPORT = "quorate:prices?allow=shop&allow=spring&allow=quorate&allow=logging.level";
@@ -148,7 +149,6 @@ final class EarlyImportTest extends EarlyImportFixture {
     }
 
     @Test
-    @Gate
     void dataSourceLoadsTheImportOnEachDay(@TempDir Path directory) throws InterruptedException {
         String location = IMPORT + "&last-good-file=" + directory.resolve("prices");
         Class<?> shop = ImportDifferentialTest.WithDatabase.class;

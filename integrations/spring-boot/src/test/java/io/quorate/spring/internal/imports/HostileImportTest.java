@@ -7,6 +7,7 @@ import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import io.quorate.support.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Checks and forces generated attacks on a running application. */
+@Gate
 final class HostileImportTest extends ImportFixture {
 
     /** Strings as in annotations that Spring resolves for each request. */

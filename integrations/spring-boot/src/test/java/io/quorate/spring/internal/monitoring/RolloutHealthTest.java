@@ -13,6 +13,7 @@ import io.quorate.spring.ConfigHealthCheck;
 import io.quorate.spring.ConfigWatchers;
 import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import io.quorate.spring.internal.imports.ImportFixture;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -147,6 +148,7 @@ final class RolloutHealthTest extends ImportFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Gate
     void instanceThatOverridesTheKeyIsNoWitness(boolean isDocument) throws InterruptedException {
         startOrders("a", "--shop.size=7");
         startOrders("b", "--other=1");
@@ -160,6 +162,7 @@ final class RolloutHealthTest extends ImportFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Gate
     void instanceIsReplacedWhileItShutsDown(boolean refusesTrafficFirst) {
         ConfigurableApplicationContext first = startOrders("a", "--other=1");
         startOrders("b", "--other=1");

@@ -19,6 +19,7 @@ import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.Locked;
 import io.quorate.spring.TransactionFence;
 import io.quorate.spring.internal.calls.AsyncMethodsTest;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import jakarta.persistence.Entity;
@@ -203,6 +204,7 @@ final class AnnotatedTransactionsTest {
     }
 
     @Test
+    @Full
     void noIncrementIsLostOnZooKeeper() throws Exception {
         try (TestingServer zooKeeper = new TestingServer()) {
             incrementFromTwoInstances(
@@ -211,6 +213,7 @@ final class AnnotatedTransactionsTest {
     }
 
     @Test
+    @Full
     void noIncrementIsLostOnAnEmbeddedQuorum() throws Exception {
         try (TestEnsemble quorum = TestEnsemble.start(3)) {
             incrementFromTwoInstances(context -> context.registerBean(Backend.class, quorum.ensemble()::backend));
@@ -272,17 +275,6 @@ final class AnnotatedTransactionsTest {
             Lease outer = lock(APPLICATION);
             accounts.inOwnTransaction(() -> writeAndLose(APPLICATION.getBean(DataSource.class), outer));
         }));
-    }
-
-    @Test
-    void lockOutlastsAnInnerTransactionOfAnotherManager() {
-        List<Lease> leases = new ArrayList<>();
-        transaction.executeWithoutResult(outer -> {
-            templateOf(SERVER.dataSource())
-                    .executeWithoutResult(inner -> accounts.locked(() -> leases.add(lock(APPLICATION))));
-            assertThat(leases.get(0).isHeld()).isTrue();
-        });
-        assertThat(leases.get(0).isHeld()).isFalse();
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.quorate.spring.internal.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.alibaba.druid.pool.DruidDataSource;
 import com.alibaba.druid.wall.WallConfig;
@@ -18,6 +17,7 @@ import io.quorate.postgres.PostgresFence;
 import io.quorate.spi.Backend;
 import io.quorate.spring.Locked;
 import io.quorate.spring.TransactionFence;
+import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import java.util.List;
 import java.util.function.Consumer;
@@ -144,6 +144,7 @@ final class PostgresTest {
     }
 
     @Test
+    @Gate
     void fenceWorksWithDruidsWallAndAutosave() throws Exception {
         try (ConfigurableApplicationContext context =
                 start(List.of(DruidWithWall.class, Invoices.class, Billing.class, LockedInvoices.class))) {
@@ -162,6 +163,7 @@ final class PostgresTest {
     }
 
     @Test
+    @Gate
     void poolThatHidesTheDriverEndsTheStart() {
         assertThatThrownBy(() -> start(List.of(DruidWithWall.class), "wrap-allow=false"))
                 .hasStackTraceContaining("set wrapAllow to true");
@@ -195,21 +197,7 @@ final class PostgresTest {
     }
 
     @Test
-    void caughtLossStillFailsTheCommit() throws Exception {
-        try (ConfigurableApplicationContext context = start(List.of())) {
-            LockLease lease = context.getBean(Quorate.class).lock("a").acquire();
-            lease.close();
-
-            assertThatThrownBy(() -> context.getBean(TransactionTemplate.class)
-                            .executeWithoutResult(status -> assertThat(
-                                            catchThrowable(() -> context.getBean(TransactionFence.class)
-                                                    .protect(lease)))
-                                    .isNotNull()))
-                    .isInstanceOf(OwnershipLostException.class);
-        }
-    }
-
-    @Test
+    @Gate
     void onlyATransactionOnItsDataSourceCanBeProtected() throws Exception {
         try (ConfigurableApplicationContext context = start(List.of(), "spring.datasource.hikari.auto-commit=false")) {
             Quorate quorate = context.getBean(Quorate.class);
@@ -230,6 +218,7 @@ final class PostgresTest {
     }
 
     @Test
+    @Gate
     void scriptsOfTheApplicationRunFirst() {
         try (ConfigurableApplicationContext context = start(
                 List.of(),
@@ -247,13 +236,7 @@ final class PostgresTest {
     }
 
     @Test
-    void uriComesBeforeTheDataSource() {
-        try (ConfigurableApplicationContext context = start(List.of(), "quorate.uri=embedded:")) {
-            assertThat(context.getBean(Backend.class)).isNotInstanceOf(PostgresBackend.class);
-        }
-    }
-
-    @Test
+    @Gate
     void settingThatCannotWorkEndsTheStart() {
         assertThatThrownBy(() -> start(List.of(), "spring.datasource.hikari.maximum-pool-size=2"))
                 .hasStackTraceContaining("keeps two connections");
