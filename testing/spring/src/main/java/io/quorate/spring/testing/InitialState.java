@@ -38,7 +38,13 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
-/** Remembers the entries of an application before its first test, and restores them while the application runs. */
+/**
+ * Resets the backend between tests that share an application context. It remembers all entries before the first test,
+ * and restores them after each test, on the test's thread and while the application runs. If it cannot, the next test
+ * gets a new context.
+ *
+ * <p>A <i>ticket</i> is the entry of one holder or waiter in the queue of a recipe, such as a lock or an election.
+ */
 final class InitialState {
 
     private static final Logger log = EscapingLogger.of(InitialState.class);

@@ -43,8 +43,11 @@ import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds and checks the methods with {@link Locked}, {@link LeaderOnly} and {@link ClusterScheduled} in all beans, and
- * puts a proxy around beans that have the first two.
+ * Finds and checks the methods with {@link Locked}, {@link LeaderOnly} and {@link ClusterScheduled}. Spring passes each
+ * new bean to this post-processor, on the thread that creates the bean.
+ *
+ * <p>A method with one of the first two is <i>guarded</i>: its bean gets a proxy with an interceptor, the guard. The
+ * class also collects the jobs and leaderships, which {@link RecipeLifecycle} starts.
  *
  * <p>It has no order, so it runs after the processors that create other proxies, and before the one of
  * {@code @Scheduled}.

@@ -20,12 +20,15 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.StringUtils;
 
-/** Parses the attributes of annotations that end the start if a placeholder gives them a bad text. */
+/**
+ * Checks a string that a placeholder would put into an attribute of {@code @Scheduled} or of one of Quorate's
+ * annotations. The check of a {@code quorate:} import uses it to refuse a value on which the next startup would fail.
+ */
 public final class AttributeParsers {
 
     private AttributeParsers() {}
 
-    /** Returns a parser that throws for a bad text; empty if the attribute is not known. */
+    /** Returns a parser that throws for a bad string; empty if the attribute is not known. */
     public static Optional<Consumer<String>> of(Class<?> annotation, String attribute) {
         if (annotation == Scheduled.class) {
             return Optional.of(text -> parseScheduled(attribute, text));

@@ -24,7 +24,13 @@ import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
-/** The job of a {@link ClusterScheduled} method. */
+/**
+ * Turns a {@link ClusterScheduled} method into a {@link ScheduledJob}. The constructor resolves and checks the
+ * attributes. If a property in them changes, the job is outdated, and a new object replaces this one.
+ *
+ * <p>Each run calls the method on the job's thread. It goes through the job's <i>listing</i>, its entry in
+ * {@code /actuator/scheduledtasks}, so that the entry shows the last outcome.
+ */
 final class JobMethod {
 
     private final String beanName;

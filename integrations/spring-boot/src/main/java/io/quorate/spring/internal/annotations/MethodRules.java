@@ -46,7 +46,11 @@ import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
-/** Refuses methods on which an annotation could not keep its promise, with an {@link IllegalArgumentException}. */
+/**
+ * Refuses at startup the methods on which {@link Locked}, {@link LeaderOnly} or {@link ClusterScheduled} could not
+ * work, such as a private one. Each rule throws an {@link IllegalArgumentException} that says what to change, and
+ * {@link #explain} adds the name of the method.
+ */
 final class MethodRules {
 
     /** Spring calls methods with these annotations on the bean itself, not on its proxy. */

@@ -13,7 +13,11 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds the annotated beans that {@link AnnotatedMethods} has not seen, because Spring creates them earlier or later.
+ * Finds the annotated beans that the post-processor {@link AnnotatedMethods} has not seen, so that no annotation is
+ * ignored. Spring calls it once all singletons exist.
+ *
+ * <p>It creates lazy singletons, checks the methods of beans in other scopes, and refuses a bean that was created too
+ * early to get a proxy.
  */
 final class MissedBeans implements BeanFactoryPostProcessor, SmartInitializingSingleton {
 

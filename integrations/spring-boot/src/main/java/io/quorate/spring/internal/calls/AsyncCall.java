@@ -13,7 +13,8 @@ import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /**
- * One call of an asynchronous method, or one subscription to its result, before it has a lease.
+ * One call of an annotated method that returns a future, or one subscription to the {@code Mono} of such a method. It
+ * holds all that the method needs later, when the call has its lease and {@link #begin} runs on another thread.
  *
  * @param arguments a copy that belongs to this call
  * @param outer the annotated calls within which this one runs, the outermost first

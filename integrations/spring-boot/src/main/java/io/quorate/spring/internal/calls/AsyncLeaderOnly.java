@@ -17,7 +17,13 @@ import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the asynchronous calls of one {@link LeaderOnly} method while this instance leads, and skips all others. */
+/**
+ * Runs the calls of a {@link LeaderOnly} method that returns a future or a {@code Mono}, or suspends. If this instance
+ * does not lead, a call completes at once without a value.
+ *
+ * <p>A call keeps the term, the current period of leadership, until its work has ended. If the term has to stop first,
+ * the call fails and its work is cancelled.
+ */
 record AsyncLeaderOnly(LeaderOnlyWork leader, Supplier<Quorate> client) implements AsyncMethod.LeaseSource {
 
     /** How often to check a term that has to stop. No callback reports that an election has stopped waiting. */

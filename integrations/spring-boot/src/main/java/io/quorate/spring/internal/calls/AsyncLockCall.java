@@ -20,7 +20,13 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
-/** Runs one asynchronous call of a {@link Locked} method under its lock. */
+/**
+ * Runs one call of a {@link Locked} method that returns a future or a {@code Mono}, or suspends. It never blocks: the
+ * method begins on a callback thread of the client once the lock is granted.
+ *
+ * <p>A call within another asynchronous call for the same lock shares that call's lease. The <i>caller's context</i> is
+ * an executor that runs a task at once, with the thread-local values that the caller had.
+ */
 final class AsyncLockCall {
 
     private final RecipeContext context;

@@ -18,7 +18,13 @@ import org.springframework.core.task.TaskDecorator;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Intercepts a guarded method that returns a future or a {@code Mono}, or suspends. Never blocks the caller. */
+/**
+ * Intercepts a {@code @Locked} or {@code @LeaderOnly} method that returns a future or a {@code Mono}, or suspends. It
+ * runs on the caller's thread, and never blocks.
+ *
+ * <p>It copies the invocation, because the method runs later, and passes the copy to a {@link LeaseSource}, which
+ * obtains the lock or the leadership. A {@code Mono} makes one such call for each subscription.
+ */
 record AsyncMethod(Method method, LeaseSource source, ThreadLeases current, Supplier<List<TaskDecorator>> decorators)
         implements MethodInterceptor {
 

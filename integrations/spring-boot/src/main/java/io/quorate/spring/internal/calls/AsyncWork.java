@@ -11,8 +11,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work of one asynchronous call under a lease. It completes when the method's result and all its known parts have
- * ended: coroutines, commits, and nested calls. Thread-safe.
+ * The running work of one asynchronous call of an annotated method. The call keeps its lease until this future
+ * completes. Thread-safe.
+ *
+ * <p>The work consists of <i>parts</i>: the future or {@code Mono} that the method has returned, and each coroutine,
+ * reactive commit or nested call that began under the lease. The future completes with the method's outcome when the
+ * last part has ended.
  */
 final class AsyncWork extends CompletableFuture<@Nullable Object> {
 

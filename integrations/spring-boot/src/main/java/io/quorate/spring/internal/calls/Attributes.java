@@ -10,7 +10,10 @@ import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.core.convert.ConversionException;
 
-/** Resolves the placeholders and expressions in the attributes of annotations. */
+/**
+ * Resolves the placeholders and expressions in the attributes of Quorate's annotations, such as {@code waitTime =
+ * "${orders.wait}"}. A bad value causes an {@link IllegalArgumentException}.
+ */
 public record Attributes(ConfigurableListableBeanFactory beans) {
 
     /** Resolves only the placeholders. */

@@ -12,9 +12,11 @@ import kotlinx.coroutines.ThreadContextElement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the leases of a suspending function to each thread that runs it. It also makes the function's coroutines parts
- * of the work, because a cancelled coroutine continues until it suspends, and then runs its {@code finally} blocks.
- * Loaded only for a suspending function.
+ * Lets the leases of an annotated Kotlin {@code suspend} function follow its coroutine from thread to thread. It is an
+ * element of the coroutine's context, which Kotlin calls whenever the coroutine resumes or suspends.
+ *
+ * <p>It also keeps the lease until each of the function's coroutines has ended, because a cancelled coroutine continues
+ * until it suspends, and then runs its {@code finally} blocks. Loaded only for a suspending function.
  */
 final class CoroutineLeases extends AbstractCoroutineContextElement implements ThreadContextElement<Runnable> {
 

@@ -8,7 +8,10 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the calls of one {@link LeaderOnly} method while this instance leads, and skips all others. */
+/**
+ * Intercepts a blocking {@link LeaderOnly} method. It runs a call on the caller's thread if this instance leads, and
+ * otherwise skips it. The call counts as running until the caller's transaction has ended.
+ */
 record LeaderOnlyMethod(Method method, LeaderOnlyWork work, LeasedCalls calls) implements MethodInterceptor {
 
     @Override

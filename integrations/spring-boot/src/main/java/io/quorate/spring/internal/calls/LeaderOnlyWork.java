@@ -14,7 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The methods that run only while this instance holds one leadership. */
+/**
+ * Tracks the running calls of all {@code @LeaderOnly} methods that share one leadership. Thread-safe.
+ *
+ * <p>The election reports each <i>term</i>, a period in which this instance leads. An interceptor calls {@link #enter}
+ * before a method and {@link #leave} after it. When a term has to stop, this class interrupts the threads in its
+ * methods, and lets the term end once they have left. It also steps down if all methods keep failing.
+ */
 public final class LeaderOnlyWork {
 
     /** The number of successive failures of each method after which this instance lets another one lead. */

@@ -21,7 +21,12 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Connects the lease of a call to its parameters, and to transactions if the application has them. */
+/**
+ * Creates the interceptors of annotated methods, and holds what they share: it passes a lease to the method's
+ * parameters, and ties it to the thread's transactions. Without {@code spring-tx}, it skips the transactions.
+ *
+ * <p>An application has one object of this class. Thread-safe.
+ */
 public final class LeasedCalls {
 
     private final ListableBeanFactory beans;

@@ -41,7 +41,14 @@ import org.springframework.expression.spel.support.StandardEvaluationContext;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
-/** Computes the name of a lock from the arguments of a call. Checks the template at the start. */
+/**
+ * Computes the name of a {@code @Locked} method's lock from a template such as {@code orders/#{#order.id}}. Callers
+ * that mean the same thing must get the same name, so it refuses null, collections, and objects without a
+ * {@code toString()}.
+ *
+ * <p>The constructor checks the template against the parameters at startup. {@link #of} runs for each call, on any
+ * thread.
+ */
 final class LockName {
 
     private static final String SEVERAL = " holds several values, so callers with a value in common would not share a"

@@ -38,7 +38,11 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Runs the calls of one {@link Locked} method under their locks. */
+/**
+ * Intercepts one {@link Locked} method. A blocking call acquires the lock on the caller's thread, unless that thread
+ * holds it already. It releases the lock after the method, or else after the caller's transaction. If the lock stays
+ * busy, the call runs the fallback or throws {@link LockBusyException}.
+ */
 final class LockedMethod implements MethodInterceptor {
 
     /** How long a call waits for the backend to confirm the release. */

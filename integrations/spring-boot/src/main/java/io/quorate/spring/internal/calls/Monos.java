@@ -13,7 +13,13 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
-/** Connects asynchronous calls to Reactor. Loaded only for a method that returns a {@code Mono} or suspends. */
+/**
+ * Turns each subscription to the {@code Mono} of an annotated method into an {@link AsyncCall}, on the subscriber's
+ * thread. Reactor's context carries the leases of the surrounding calls to nested ones.
+ *
+ * <p>It keeps Reactor's types out of the other classes, and is loaded only for a method that returns a {@code Mono} or
+ * suspends.
+ */
 final class Monos {
 
     /** The key under which Spring's reactive clients look for the parent of their observations. */

@@ -12,7 +12,10 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
-/** Keeps an application from using another backend than its developer thinks. */
+/**
+ * Tells the developer which backend the application uses, or that it has none. A <i>private</i> backend lives in one
+ * process, so its locks exclude no other instance; it causes a warning.
+ */
 public final class BackendChoice {
 
     /** The start of the URI and of the address of a backend that no other process shares. */

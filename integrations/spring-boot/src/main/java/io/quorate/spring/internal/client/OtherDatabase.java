@@ -11,7 +11,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database that is not PostgreSQL, such as the H2 of a test.
+ * The database behind the application's data source, if it is not PostgreSQL. Quorate cannot use it. The startup then
+ * fails, unless the database is in memory, as the H2 of a test is: Quorate then runs in memory, too.
  *
  * @param isInMemory whether it lives in this process, so that no other instance shares its data
  */

@@ -24,7 +24,10 @@ import org.springframework.core.PriorityOrdered;
 import org.springframework.util.StringUtils;
 
 /**
- * Updates the beans whose properties have changed, in applications with Spring Cloud Context.
+ * Updates the beans whose imported properties have changed, in applications with Spring Cloud Context. It binds
+ * {@code @ConfigurationProperties} beans with setters again, and replaces beans in the refresh scope.
+ * {@link ConfigImports} calls it for one change at a time. As a post-processor, it remembers the values that a removed
+ * key must restore.
  *
  * <p>Spring Cloud's own refresh touches all beans. In version 4 it keeps the value of a removed key, and in version 5
  * it loses the values that a {@code @Bean} method has set.

@@ -56,11 +56,13 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Checks the configurations that {@code spring.config.import} names against the beans, and keeps them up to date.
+ * Puts a valid revision of each {@code quorate:} import into the environment, and applies later ones. A revision is
+ * valid if the application's beans could use its values. The first load runs on the starting thread, and changes arrive
+ * on the client's callback threads.
  *
- * <p>The revision that an {@link EarlyRead} has put into the environment may fail that check, or may be missing. Spring
- * creates a {@link BeanFactoryInitializer} before the other beans, so they see the revision that this class chooses.
- * Only the conditions, the client and the beans that it needs come earlier.
+ * <p>An {@link EarlyRead} has already loaded a revision before any bean existed, but that one may be invalid or
+ * missing. Spring creates a {@link BeanFactoryInitializer} before the other beans, so they see the revision that this
+ * class chooses. Only the conditions, the client and the beans that it needs come earlier.
  */
 final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>, SmartLifecycle {
 

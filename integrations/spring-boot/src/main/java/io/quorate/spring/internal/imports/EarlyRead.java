@@ -43,9 +43,12 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Reads an import before any bean exists, with a client that it closes at once. It needs {@code quorate.uri}, or a
- * PostgreSQL in {@code spring.datasource.url}. If it gets no values, the startup continues: {@link ConfigImports} reads
- * them with the client bean, and fails if Spring has used one of their keys by then.
+ * Reads a {@code quorate:} import before any bean exists, so that conditions see its values. It runs on the starting
+ * thread, with a client that it closes at once. It needs {@code quorate.uri}, or a PostgreSQL in
+ * {@code spring.datasource.url}. The properties that it needs to connect are <i>fixed</i>: no import can set them.
+ *
+ * <p>If it gets no values, the startup continues: {@link ConfigImports} reads them with the client bean, and fails if
+ * Spring has used one of their keys by then.
  */
 final class EarlyRead {
 

@@ -23,10 +23,13 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Turns an imported configuration into properties, and tries them wherever the application uses properties. A key is
- * known if one of those places reads it, or if the application has looked it up in its environment.
+ * Decodes a revision of a {@code quorate:} import into Spring properties, and refuses it if the application could not
+ * use them. The import's watcher calls it for each revision, and for each change that a publisher asks it to check.
+ * Every value reaches the beans through this class, also a forced one and one from the last good file.
  *
- * <p>Every value reaches the environment through this class, also a forced one and one from the last good file.
+ * <p>It applies the {@link ImportRules}, and then runs a <i>trial</i>: each {@code @Value} and
+ * {@code @ConfigurationProperties} reads the new values in a copy of the environment. A key is known if the trial reads
+ * it, or if the application has looked it up in its environment.
  */
 final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
 

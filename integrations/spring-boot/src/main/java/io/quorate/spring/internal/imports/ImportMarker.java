@@ -17,8 +17,12 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Carries one import from the config data phase to the beans. It is the empty map of a source just above the import's
- * values, which records the properties that Spring reads. A library that wraps the source keeps its map.
+ * Carries the state of one {@code quorate:} import from Spring Boot's loading of config data to the beans. Only the
+ * environment lives that long, so this object poses as the empty map of a property source. A library that wraps the
+ * source keeps its map.
+ *
+ * <p>That source lies just above the import's values. So it also records the properties that Spring reads before any
+ * bean exists, as conditions do. A change of such a property needs a restart.
  */
 final class ImportMarker extends AbstractMap<String, Object> {
 

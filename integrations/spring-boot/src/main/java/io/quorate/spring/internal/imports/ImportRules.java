@@ -20,8 +20,9 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.PropertySourcesPropertyResolver;
 
 /**
- * Turns a revision into the properties that an import may set, and refuses values that are code or that Spring would
- * take too long to resolve. It needs no beans. The properties keep their placeholders.
+ * Turns a revision of a {@code quorate:} import into the properties that the import may set. It refuses values that are
+ * code, or that Spring would take too long to resolve, because a publisher is less trusted than the application. It
+ * needs no beans, so it also runs before they exist. The properties keep their placeholders.
  *
  * @param isTooLate whether the application has used a property before the import could set it
  * @param jasypt wraps a source so that it returns decrypted values

@@ -18,8 +18,11 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * The values that one revision has for the active profiles. Later sections of a document take precedence, and single
- * keys take precedence over the document.
+ * Collects the values that one revision of a {@code quorate:} import has for the active profiles, and limits their
+ * size.
+ *
+ * <p>A revision may have single keys and one YAML <i>document</i>, whose <i>sections</i> are separated by {@code ---}.
+ * Later sections take precedence, and single keys take precedence over the document.
  */
 final class ImportValues {
 

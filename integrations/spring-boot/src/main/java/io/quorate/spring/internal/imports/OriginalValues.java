@@ -23,8 +23,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Remembers the values that a bean with setters had before an import set them. Spring's binder only ever sets values,
- * so it cannot undo a key that was removed.
+ * Remembers the values that a {@code @ConfigurationProperties} bean with setters had before an import set them, and
+ * restores them when the import's keys are removed. Spring's binder only ever sets values, so it cannot undo a key.
+ * Thread-safe.
  */
 final class OriginalValues {
 

@@ -6,10 +6,11 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 
 /**
- * Notices that a context has begun to close, before its health goes down.
+ * Notices that a context has begun to close, before its health goes down. A rollout would otherwise take the shutdown
+ * for the effect of its change.
  *
  * <p>A web application refuses traffic first, and counts as closed only when all listeners of that event have returned.
- * The application may publish the same event when it is unwell, so only the caller tells the two apart.
+ * The application may publish the same event when it is unwell, so only the calling method tells the two apart.
  */
 final class ShutdownListener implements ApplicationListener<AvailabilityChangeEvent<?>>, Ordered {
 

@@ -17,7 +17,13 @@ import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Fences the transactions of one manager, if they run in the database of the PostgreSQL backend. */
+/**
+ * Lets PostgreSQL check the thread's leases inside each commit of one transaction manager. This is the <i>fence</i>:
+ * the transaction commits before the next holder gets the lease, or not at all.
+ *
+ * <p>It runs on the committing thread. It does nothing on another backend, and warns once if a transaction runs in
+ * another database than that of the backend.
+ */
 final class AutomaticFence {
 
     private static final Logger log = EscapingLogger.of(AutomaticFence.class);

@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The values of an entity's attributes at one moment. It reads them through JPA's metamodel, and loads nothing.
+ * A copy of the values of a JPA entity's attributes, taken when a {@code @Locked} method begins. It shows later whether
+ * the method has changed the entity. Confined to the method's thread.
  *
- * <p>It ignores lazy data that was not loaded before the lock, because a load under the lock reads current rows.
+ * <p>It reads the values through JPA's metamodel, and loads nothing. It ignores lazy data that was not loaded before
+ * the lock, because a load under the lock reads current rows.
  */
 final class EntitySnapshot {
 

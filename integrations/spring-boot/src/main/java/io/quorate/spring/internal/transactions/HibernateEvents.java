@@ -13,7 +13,11 @@ import org.hibernate.event.spi.DeleteEventListener;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.PostLoadEventListener;
 
-/** Reports Hibernate's events to the {@link EntityGuard}s of the thread on which they occur. */
+/**
+ * Reports Hibernate's flushes, loads and removals to the {@link EntityGuard}s of the thread on which they occur. Such a
+ * guard keeps a {@code @Locked} method from changing an entity that was read before the lock, so it must run before
+ * each flush.
+ */
 final class HibernateEvents {
 
     private HibernateEvents() {}

@@ -23,7 +23,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
-/** Ties the transactions of a thread to its leases. Loaded only if the application has {@code spring-tx}. */
+/**
+ * Ties the transactions of a thread to the leases of its annotated methods. The interceptors call it on their threads,
+ * so that a lock lasts until the caller's transaction has ended. It also adds a listener to each transaction manager,
+ * which fails a commit if a lease of the thread has ended.
+ *
+ * <p>Loaded only if the application has {@code spring-tx}.
+ */
 public final class Transactions {
 
     private final ListableBeanFactory beans;

@@ -34,8 +34,11 @@ import org.springframework.validation.ObjectError;
 import org.springframework.validation.Validator;
 
 /**
- * A bean with {@code @ConfigurationProperties}. A check binds and validates a new object of its type, except for the
- * {@linkplain LibraryObjects objects of libraries}.
+ * Tries the new values of an import for one {@code @ConfigurationProperties} bean. It binds and validates a new object
+ * of the bean's type, and never touches the bean. It gives no value to the {@linkplain LibraryObjects objects of
+ * libraries}.
+ *
+ * <p>Publishers see the problems that it returns, so these repeat no message that may contain a value.
  *
  * @param target creates what to bind
  * @param isExact whether the new object is like the bean. If a factory method sets defaults, for example, it is not,

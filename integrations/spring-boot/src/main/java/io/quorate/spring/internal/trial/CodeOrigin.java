@@ -11,8 +11,8 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Separates the classes that were written to hold some properties from those of libraries. A check may call the setters
- * and constructors of the first kind only.
+ * Tells the application's own classes from those of libraries. The check of an import may call setters and constructors
+ * only of the application's classes, because those of a library may open a connection or a file.
  *
  * @param declarer the class that has the annotation {@code @ConfigurationProperties}, on itself or on a method
  */

@@ -25,8 +25,12 @@ import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.util.StringUtils;
 
 /**
- * Finds code that imported values add to a string of the application. No value is an expression by itself. But the
- * application may put a placeholder into its own expression, or join two values.
+ * Detects whether imported values would run as code in one of the application's strings, such as
+ * {@code @Value("#{${shop.days} + 1}")}. No value is an expression by itself. But the application may put a placeholder
+ * into its own expression, or join two values.
+ *
+ * <p>It parses the string twice, with the real values and with a harmless mark for each. The two syntax trees may
+ * differ only in literals.
  */
 final class ExpressionCode {
 

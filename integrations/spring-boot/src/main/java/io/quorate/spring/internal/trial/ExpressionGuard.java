@@ -10,8 +10,9 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProce
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Sees each string with placeholders just before Spring resolves it and runs its expressions, and throws if imported
- * values would add code. This covers the annotations that {@link PropertyUses} does not know.
+ * Keeps imported values from running as code in annotations that the check of an import does not know, such as
+ * {@code @RequestParam}. Spring passes each string to it just before it resolves the placeholders and runs the
+ * expressions, on any thread. It throws if the values would add code.
  */
 public final class ExpressionGuard implements BeanDefinitionRegistryPostProcessor {
 

@@ -14,7 +14,11 @@ import java.util.stream.IntStream;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** Tries the properties of one import wherever the application uses properties, in a copy of the environment. */
+/**
+ * Tries one revision of an import without changing a bean. The constructor lets each <i>place</i> that uses properties,
+ * such as a {@code @Value} field, read the revision in a copy of the environment. The methods then return the problems,
+ * and which places have read which properties.
+ */
 public final class ImportTrial {
 
     private final Map<String, String> properties;

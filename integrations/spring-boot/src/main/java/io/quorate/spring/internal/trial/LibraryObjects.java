@@ -20,9 +20,12 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Keeps the values of a candidate away from the objects of libraries, whose setters and constructors may load a driver
- * or open a connection. The binder still visits their properties and converts simple values, which finds typos and
- * wrong types. This handler then drops each value, so the binder creates no such object and calls none of its methods.
+ * Keeps the check of an import from passing new values to objects of libraries, such as a {@code HikariConfig}. Their
+ * setters and constructors may load a driver or open a connection.
+ *
+ * <p>Spring's binder calls this handler for each property. It still visits those of a library's object and converts
+ * simple values, which finds typos and wrong types. The handler then drops each value, so the binder creates no such
+ * object and calls none of its methods.
  */
 final class LibraryObjects extends AbstractBindHandler {
 
@@ -81,7 +84,7 @@ final class LibraryObjects extends AbstractBindHandler {
     }
 
     /**
-     * Returns whether a check may convert a candidate to a type. A {@code PrintWriter}, for one, would empty a file.
+     * Returns whether a check may convert a new value to a type. A {@code PrintWriter}, for one, would empty a file.
      */
     static boolean mayCreate(ResolvableType type, CodeOrigin application) {
         Class<?> element = elementOf(type);

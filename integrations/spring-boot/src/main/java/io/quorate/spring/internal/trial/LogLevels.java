@@ -19,7 +19,10 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
-/** Checks and applies {@code logging.level}, which Spring Boot reads before the imports and without a bean. */
+/**
+ * Checks and applies the properties below {@code logging.level} for an import. Spring Boot reads them only once at
+ * startup, and no bean has them, so neither the check nor a refresh of the beans would cover them.
+ */
 public record LogLevels() implements PropertyUse {
 
     private static final int MAX_BYTES = 1_000_000;

@@ -7,8 +7,10 @@ import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /**
- * The names that Spring has looked up. A name in the canonical form also finds the other spellings of a property.
- * Bounded, because names may come from requests or from a publisher. Safe for use by many threads.
+ * A set of the property names that Spring has looked up, which shows whether a key of an import is in use. A name in
+ * the canonical form, such as {@code max-days}, also finds the other spellings, such as {@code maxDays}.
+ *
+ * <p>Bounded, because names may come from requests or from a publisher. Thread-safe.
  */
 public final class Lookups {
 

@@ -15,11 +15,12 @@ import org.springframework.expression.EvaluationException;
 import org.springframework.expression.spel.support.SimpleEvaluationContext;
 
 /**
- * A string with placeholders in an annotation, such as {@code @Value}.
+ * Tries the new values of an import for one string with placeholders in an annotation, such as {@code @Value}. It
+ * resolves and converts the string as Spring would, but calls no bean.
  *
  * @param where the class and its member, for messages
  * @param type the type that Spring converts the text to
- * @param parser throws if the annotation cannot work with a text
+ * @param parser throws if the annotation cannot work with a string
  */
 record PlaceholderUse(
         String where,

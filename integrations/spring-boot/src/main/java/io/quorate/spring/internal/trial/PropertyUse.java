@@ -7,7 +7,11 @@ import java.util.Set;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** A place where the application uses properties, and that can try other values without changing a bean. */
+/**
+ * A <i>place</i> where the application reads properties, such as a {@code @Value} field or a
+ * {@code @ConfigurationProperties} bean. Before an import's new values take effect, the check lets each place try them,
+ * without changing a bean.
+ */
 public interface PropertyUse {
 
     /**

@@ -52,7 +52,13 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.validation.Validator;
 import org.springframework.validation.annotation.Validated;
 
-/** Finds the places where the beans of an application use properties. It reads their definitions and creates none. */
+/**
+ * Finds the places where the application's beans read properties: {@code @Value}, {@code @ConfigurationProperties}, and
+ * placeholders in the annotations of methods. The check of an import tries new values at each place.
+ *
+ * <p>The constructor reads the bean definitions at startup, and creates none of these beans. Places that show only
+ * later are added while checks run on other threads.
+ */
 public final class PropertyUses {
 
     /** An application may build strings from its requests. */

@@ -17,7 +17,9 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * A property source that reports the names that the application looks up, whether it has them or not.
+ * A property source that reports the names that the application looks up, whether it has them or not. That shows which
+ * keys of a {@code quorate:} import are in use. The static methods find the sources of imports, and copy an environment
+ * with other imported values, so that a check leaves the real one alone.
  *
  * <p>Libraries such as Jasypt wrap all sources. So the starter finds its own by their names, and never by their
  * classes.
