@@ -8,12 +8,10 @@ import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.internal.EscapingLogger;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -32,7 +30,6 @@ public final class CircuitBreakers {
     private final ReferenceQueue<CircuitBreaker> collected = new ReferenceQueue<>();
 
     // This object's monitor guards the fields below, and all changes of options.
-    private final Map<String, Consumer<CircuitBreakerOptions.Builder>> customizers = new HashMap<>();
     private BreakerProperties properties;
 
     /** The original of each applied set of options. The client may restore that set when a freed name returns. */
@@ -101,21 +98,11 @@ public final class CircuitBreakers {
         if (breaker != null) {
             CircuitBreakerOptions.Builder options = known.original.toBuilder();
             properties.defaults().applyTo(options);
-            customizers.getOrDefault(name, unchanged -> {}).accept(options);
             properties.named(name).ifPresent(own -> own.applyTo(options));
             CircuitBreakerOptions applied = options.build();
             breaker.reconfigure(applied);
             originals.putIfAbsent(applied, known.original);
         }
-    }
-
-    /**
-     * Changes options of a breaker. Its own properties take precedence. The customizer runs again whenever settings
-     * change.
-     */
-    public synchronized void customize(String name, Consumer<CircuitBreakerOptions.Builder> customizer) {
-        customizers.merge(requireNonNull(name, "name"), customizer, Consumer::andThen);
-        byName.forEach(this::configure);
     }
 
     /**

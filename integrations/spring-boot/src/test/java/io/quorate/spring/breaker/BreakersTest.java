@@ -163,19 +163,11 @@ final class BreakersTest {
     }
 
     @Test
-    void customizersRankBetweenDefaultsAndOwnProperties() {
-        with("defaults.slow-call-rate-threshold=10", "instances.bank.failure-rate-threshold=20")
+    void ownPropertiesComeBeforeTheDefaults() {
+        with("defaults.failure-rate-threshold=10", "instances.bank.failure-rate-threshold=20")
                 .run(context -> {
-                    CircuitBreakers breakers = context.getBean(CircuitBreakers.class);
-                    CircuitBreaker bank = breakers.get("bank");
-                    breakers.customize("bank", options -> options.slowCallRateThreshold(30));
-                    breakers.customize("bank", options -> options.failureRateThreshold(40));
-
-                    assertThat(bank.options())
-                            .returns(30.0, CircuitBreakerOptions::slowCallRateThreshold)
-                            .returns(20.0, CircuitBreakerOptions::failureRateThreshold);
-                    assertThat(options(context, "other").slowCallRateThreshold())
-                            .isEqualTo(10);
+                    assertThat(options(context, "bank").failureRateThreshold()).isEqualTo(20);
+                    assertThat(options(context, "other").failureRateThreshold()).isEqualTo(10);
                 });
     }
 

@@ -27,7 +27,6 @@ final class UnusedNamesTest {
                     .applyTo(environment);
             CircuitBreakers breakers = new CircuitBreakers(quorate, BreakerProperties.of(environment));
             breakers.startNamed();
-            breakers.customize(URL, options -> options.minimumNumberOfCalls(8));
             WeakReference<CircuitBreaker> unused = new WeakReference<>(breakers.get(URL));
 
             await().pollInSameThread().atMost(Duration.ofSeconds(30)).until(() -> {
@@ -40,7 +39,6 @@ final class UnusedNamesTest {
                     .extracting(CircuitBreaker::name)
                     .containsExactly("bank");
             breakers.refresh(new MockEnvironment());
-            assertThat(breakers.get(URL).options().minimumNumberOfCalls()).isEqualTo(8);
             assertThat(breakers.get(URL).options().consecutiveFailureThreshold())
                     .isEqualTo(10);
         }

@@ -38,8 +38,6 @@ import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostP
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
-import org.springframework.scheduling.config.ScheduledTask;
-import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -52,7 +50,7 @@ import org.springframework.util.ClassUtils;
  * <p>It has no order, so it runs after the processors that create other proxies, and before the one of
  * {@code @Scheduled}.
  */
-public final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor, ScheduledTaskHolder {
+public final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor {
 
     private final ConfigurableListableBeanFactory beans;
     private final Attributes attributes;
@@ -118,11 +116,6 @@ public final class AnnotatedMethods implements SmartInstantiationAwareBeanPostPr
 
     boolean hasProcessed(String beanName) {
         return processed.contains(beanName);
-    }
-
-    @Override
-    public Set<ScheduledTask> getScheduledTasks() {
-        return jobs().stream().map(JobMethod::listing).collect(Collectors.toSet());
     }
 
     /** Returns the methods of a class that have one of the annotations. */

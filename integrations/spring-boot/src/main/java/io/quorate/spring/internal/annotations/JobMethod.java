@@ -19,17 +19,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Turns a {@link ClusterScheduled} method into a {@link ScheduledJob}. The constructor resolves and checks the
- * attributes. If a property in them changes, the job is outdated, and a new object replaces this one.
- *
- * <p>Each run calls the method on the job's thread. It goes through the job's <i>listing</i>, its entry in
- * {@code /actuator/scheduledtasks}, so that the entry shows the last outcome.
+ * Turns a {@link ClusterScheduled} method into a {@link ScheduledJob}, whose runs call the method on the job's thread.
+ * The constructor resolves and checks the attributes. If a property in them changes, the job is outdated, and a new
+ * object replaces this one.
  */
 final class JobMethod {
 
@@ -37,7 +34,6 @@ final class JobMethod {
     private final ObservedMethod target;
     private final ThreadLeases current;
     private final ScheduledJob.Builder builder;
-    private final ScheduledTask listing;
     private final Supplier<List<String>> settings;
     private final List<String> usedSettings;
 
@@ -63,14 +59,11 @@ final class JobMethod {
         Schedule schedule;
         if (!cron.isEmpty()) {
             schedule = Schedule.cron(cron, attributes.value("zone", job.zone(), ZoneId.class));
-            listing = new JobListing(schedule).cron(new Call(), cron);
         } else if (!every.isEmpty()) {
             Duration interval = attributes.value("every", every, Duration.class);
             schedule = Attributes.checked("every", () -> Schedule.every(interval));
-            listing = new JobListing(schedule).fixedRate(new Call(), interval);
         } else {
             schedule = Attributes.checked("schedule", () -> attributes.beans().getBean(own, Schedule.class));
-            listing = new JobListing(schedule).custom(new Call());
         }
         builder = ScheduledJob.builder(name, schedule)
                 .task(this::run)
@@ -121,15 +114,10 @@ final class JobMethod {
         return job;
     }
 
-    ScheduledTask listing() {
-        return listing;
-    }
-
     private void run(JobRun run) throws Exception {
         ThreadLeases.Hold hold = current.hold(run, null);
         try {
-            // Spring's task records the outcome for the actuator.
-            listing.getTask().getRunnable().run();
+            target.callAsJob(current);
         } catch (UndeclaredThrowableException e) {
             ReflectionUtils.rethrowException(e.getUndeclaredThrowable());
         } finally {
@@ -140,19 +128,5 @@ final class JobMethod {
     @Override
     public String toString() {
         return target + " of the bean '" + beanName + "'";
-    }
-
-    /** Calls the method in the run of this thread. The actuator shows its text. */
-    private final class Call implements Runnable {
-
-        @Override
-        public void run() {
-            target.callAsJob(current);
-        }
-
-        @Override
-        public String toString() {
-            return target.toString();
-        }
     }
 }

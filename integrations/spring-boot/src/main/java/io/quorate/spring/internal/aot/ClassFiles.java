@@ -17,9 +17,6 @@ import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.SpringAsmInfo;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
-import org.springframework.core.type.AnnotatedTypeMetadata;
-import org.springframework.core.type.AnnotationMetadata;
-import org.springframework.core.type.classreading.SimpleMetadataReaderFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -72,18 +69,6 @@ final class ClassFiles {
             });
         }
         return found;
-    }
-
-    /** Returns the classes of Quorate's starters and the methods of these classes, without loading them. */
-    List<AnnotatedTypeMetadata> declarationsOfStarters() {
-        SimpleMetadataReaderFactory readers = new SimpleMetadataReaderFactory(loader);
-        List<AnnotatedTypeMetadata> declarations = new ArrayList<>();
-        forEach(OF_STARTERS, file -> {
-            AnnotationMetadata type = readers.getMetadataReader(file).getAnnotationMetadata();
-            declarations.add(type);
-            declarations.addAll(type.getDeclaredMethods());
-        });
-        return declarations;
     }
 
     /** Returns the class names that occur as strings in the code of Quorate's starters. */

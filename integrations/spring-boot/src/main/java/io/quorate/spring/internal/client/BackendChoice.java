@@ -2,14 +2,8 @@ package io.quorate.spring.internal.client;
 
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Backend;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.springframework.boot.context.properties.source.ConfigurationProperty;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -45,40 +39,16 @@ public final class BackendChoice {
         return backend.address().startsWith(PRIVATE);
     }
 
-    /** Logs the backend, its namespace, and the setting or bean that chose it. */
-    static void report(Backend backend, String namespace, String source) {
+    /** Logs the backend and its namespace. */
+    static void report(Backend backend, String namespace) {
         String address = backend.address();
         if (address.startsWith(PRIVATE)) {
-            log.warn(
-                    "Quorate uses a private backend, chosen by {}. Its locks, leaders and jobs do not exclude other"
-                            + " instances",
-                    source);
+            log.warn("Quorate uses a private backend. Its locks, leaders and jobs do not exclude other instances");
         } else {
             log.info(
-                    "Quorate uses the backend {} with the namespace {}, chosen by {}",
+                    "Quorate uses the backend {} with the namespace {}",
                     address.isEmpty() ? backend.getClass().getName() : address,
-                    namespace,
-                    source);
+                    namespace);
         }
-    }
-
-    /** Returns the name of a property, with the file or variable that sets it. */
-    static String originOf(String property, Environment environment) {
-        return property
-                + find(property, environment)
-                        .map(ConfigurationProperty::getOrigin)
-                        .map(origin -> " (" + origin + ")")
-                        .orElse("");
-    }
-
-    private static Optional<ConfigurationProperty> find(String property, Environment environment) {
-        ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
-        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-            ConfigurationProperty found = source.getConfigurationProperty(name);
-            if (found != null) {
-                return Optional.of(found);
-            }
-        }
-        return Optional.empty();
     }
 }

@@ -95,7 +95,7 @@ public class ClientConfiguration {
         }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         listeners.orderedStream().forEach(builder::listener);
-        BackendChoice.report(backend, namespace == null ? "/" : namespace, sourceOf(backend, beans, environment));
+        BackendChoice.report(backend, namespace == null ? "/" : namespace);
         try {
             return properties.start() == Start.LAZILY ? builder.openLazily(backend) : builder.open(backend);
         } catch (IllegalArgumentException e) {
@@ -115,16 +115,6 @@ public class ClientConfiguration {
             throw new StartException(
                     property + " is not valid: " + e.getMessage() + ".", "Correct the property, or remove it.", e);
         }
-    }
-
-    private static String sourceOf(Backend backend, BeanFactory beans, Environment environment) {
-        if (beans.containsBean(PostgresConfiguration.BACKEND)) {
-            return BackendChoice.isPrivate(backend) ? "the lack of a shared database" : "the data source";
-        }
-        if (beans.containsBean("quorateConnectionDetails")) {
-            return BackendChoice.originOf("quorate.uri", environment);
-        }
-        return beans.containsBean("quorateMember") ? "quorate.member.*" : "a bean of the application";
     }
 
     /** Creates the client at the start, even if {@code spring.main.lazy-initialization} is set. */

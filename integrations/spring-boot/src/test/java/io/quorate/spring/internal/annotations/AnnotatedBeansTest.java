@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.job.JobRun;
 import io.quorate.job.JobSnapshot;
+import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Lease;
@@ -18,9 +19,9 @@ import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.Locked;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -34,7 +35,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.scheduling.config.ScheduledTask;
 
 /** Annotated beans that have a proxy already, come late, or change while the application runs. */
 final class AnnotatedBeansTest {
@@ -153,22 +153,23 @@ final class AnnotatedBeansTest {
         application.registerBean("late", Report.class);
         AnnotatedMethods methods = application.started().getBean(AnnotatedMethods.class);
         RecipeLifecycle lifecycle = application.getBean(RecipeLifecycle.class);
-        Set<ScheduledTask> before = methods.getScheduledTasks();
+        List<JobMethod> before = List.copyOf(methods.jobs());
         initialize(application.getBean(Report.class));
         lifecycle.followProperties();
-        assertThat(methods.getScheduledTasks()).hasSize(1).isEqualTo(before);
+        assertThat(methods.jobs()).hasSize(1).containsExactlyElementsOf(before);
         awaitInstancesOfJobs(1);
 
         application.with("every", "-");
         lifecycle.followProperties();
-        assertThat(methods.getScheduledTasks()).isEmpty();
+        assertThat(methods.jobs()).isEmpty();
         awaitInstancesOfJobs(0);
 
         application.with("every", "999d");
         lifecycle.followProperties();
-        assertThat(methods.getScheduledTasks())
-                .extracting("task.intervalDuration")
-                .containsExactly(Duration.ofDays(999));
+        assertThat(methods.jobs())
+                .extracting("builder.schedule", Schedule.class)
+                .map(schedule -> schedule.next(Instant.EPOCH))
+                .containsExactly(Schedule.every(Duration.ofDays(999)).next(Instant.EPOCH));
         awaitInstancesOfJobs(1);
         application.stop();
         awaitInstancesOfJobs(0);

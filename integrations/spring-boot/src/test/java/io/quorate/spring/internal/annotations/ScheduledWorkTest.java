@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.actuate.scheduling.ScheduledTasksEndpoint;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
@@ -36,7 +35,6 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.test.annotation.DirtiesContext;
 
 /** The options and the monitoring of jobs, and the term of leader-only methods. */
@@ -138,12 +136,6 @@ final class ScheduledWorkTest {
         return context.getBean(Quorate.class).scheduledJob(name, after -> Optional.empty(), run -> {});
     }
 
-    private ScheduledTasksEndpoint.ScheduledTasksDescriptor actuator() {
-        return new ScheduledTasksEndpoint(
-                        context.getBeansOfType(ScheduledTaskHolder.class).values())
-                .scheduledTasks();
-    }
-
     private void awaitObserved(String method, String outcome) {
         await().until(() -> application
                         .meters
@@ -167,29 +159,19 @@ final class ScheduledWorkTest {
 
         awaitObserved("report", "ERROR");
         awaitObserved("report", "SUCCESS");
-        await().untilAsserted(() -> assertThat(actuator().getCron())
-                .extracting("lastExecution.status")
-                .hasToString("[SUCCESS]"));
     }
 
     @Test
-    void actuatorListsTheJobsThatAreEnabled() {
-        assertThat(actuator().getCron())
-                .singleElement()
-                .hasFieldOrPropertyWithValue("expression", "0 3 1 1 *")
-                .hasFieldOrPropertyWithValue("runnable.target", Work.class.getName() + ".report")
-                .extracting("nextExecution.time")
-                .asString()
-                .containsPattern("-12-31T(17:59|18:00)");
-        assertThat(actuator().getFixedRate())
-                .singleElement()
-                .hasFieldOrPropertyWithValue("interval", Duration.ofDays(1_000).toMillis());
-        assertThat(actuator().getCustom())
-                .singleElement()
-                .extracting("nextExecution.time")
-                .asString()
-                .matches("(2099-12-31|2100-01-01).*");
-        assertThat(actuator().getFixedDelay()).hasSize(1);
+    void eachEnabledJobHasItsSchedule() {
+        Instant now = Instant.parse("2099-06-01T00:00:00Z");
+
+        assertThat(context.getBean(AnnotatedMethods.class).jobs())
+                .extracting("builder.schedule", Schedule.class)
+                .map(schedule -> schedule.next(now).orElseThrow())
+                .containsExactlyInAnyOrder(
+                        Instant.parse("2099-12-31T18:00:00Z"),
+                        Schedule.every(Duration.ofDays(1_000)).next(now).orElseThrow(),
+                        DUE);
     }
 
     /** The contracts of jobs test the effect of each option. */

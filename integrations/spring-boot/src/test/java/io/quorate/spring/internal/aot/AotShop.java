@@ -71,12 +71,6 @@ public class AotShop {
         }
     }
 
-    static class Regions {
-        public String local() {
-            return "eu";
-        }
-    }
-
     static class Fallbacks {
         String later(Order order) {
             return "later";
@@ -84,10 +78,7 @@ public class AotShop {
     }
 
     static class Orders extends Fallbacks {
-        @Locked(
-                value = "#{@regions.local()}/#{#order.customer.name.toUpperCase()}/#{T(Math).abs(1)}",
-                waitTime = "0s",
-                fallback = "later")
+        @Locked(value = "orders/#{#order.customer.name}", waitTime = "0s", fallback = "later")
         String place(Order order) {
             return "placed";
         }
@@ -158,11 +149,6 @@ public class AotShop {
     }
 
     @Bean
-    Regions regions() {
-        return new Regions();
-    }
-
-    @Bean
     Orders moreOrders() {
         return new Orders();
     }
@@ -181,7 +167,7 @@ public class AotShop {
             Order order = new Order(new UUID(0, 1), new Customer());
             for (Orders orders : shop.getBeansOfType(Orders.class).values()) {
                 assertThat(orders.place(order)).isEqualTo("placed");
-                LockLease other = shop.getBean(Quorate.class).lock("eu/ADA/1").acquire();
+                LockLease other = shop.getBean(Quorate.class).lock("orders/Ada").acquire();
                 assertThat(orders.place(order)).isEqualTo("later");
                 other.closeAsync().join();
             }

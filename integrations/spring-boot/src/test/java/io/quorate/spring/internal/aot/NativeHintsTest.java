@@ -100,12 +100,9 @@ final class NativeHintsTest {
     }
 
     @Test
-    void membersInALockNameAreCallable() {
+    void propertiesOfALocksArgumentsAreCallable() {
         assertCallable(AotShop.Order.class, "customer");
         assertCallable(AotShop.Customer.class, "getName");
-        assertCallable(String.class, "toUpperCase");
-        assertCallable(AotShop.Regions.class, "local");
-        assertCallable(Math.class, "abs");
     }
 
     @Test

@@ -75,7 +75,7 @@ final class BackendChoiceTest {
     void databaseInMemoryGetsAPrivateBackendAndAWarning(String start, CapturedOutput log) {
         assertLocksOn("embedded:", on(H2).withPropertyValues("quorate.postgres.schema=a", "quorate.start=" + start));
 
-        assertThat(log).containsPattern("WARN.*private backend, chosen by the lack of a shared database");
+        assertThat(log).containsPattern("WARN.*private backend");
     }
 
     @Test
@@ -145,8 +145,7 @@ final class BackendChoiceTest {
                                 bean -> bean.setDestroyMethodName("close")));
 
         assertThat(log)
-                .containsPattern(
-                        "uses the backend postgresql://\\S+ with the namespace /shop, chosen by the data source")
+                .containsPattern("uses the backend postgresql://\\S+ with the namespace /shop")
                 .doesNotContain("secret");
     }
 
@@ -251,17 +250,8 @@ final class BackendChoiceTest {
     }
 
     @Test
-    void variableChoosesTheBackend(CapturedOutput log) {
-        ApplicationContextRunner production =
-                with("QUORATE_URI", SERVER.uri(), application.withPropertyValues("quorate.uri=embedded:"));
-
-        assertLocksOn("postgresql:", production);
-
-        assertThat(log).containsPattern("chosen by quorate.uri .*QUORATE_URI");
-    }
-
-    @Test
-    void variableOfTheCommandLineHasNoEffect() {
+    void onlyTheVariableOfTheStarterChoosesTheBackend() {
+        assertLocksOn("postgresql:", with("QUORATE_URI", SERVER.uri(), on(H2)));
         assertLocksOn("embedded:", with("QUORATE_CLI_URI", SERVER.uri(), on(H2)));
     }
 
