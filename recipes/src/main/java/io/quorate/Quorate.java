@@ -249,6 +249,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      *
      * @throws SessionClosedException if this client is closed
      */
+    @Incubating
     public Watcher<JobSnapshot> watchJob(String name) {
         return ScheduledJob.watch(this, name);
     }

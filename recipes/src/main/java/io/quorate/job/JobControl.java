@@ -1,5 +1,6 @@
 package io.quorate.job;
 
+import io.quorate.Incubating;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.TimeoutExceededException;
 import java.util.concurrent.CompletableFuture;
@@ -20,12 +21,14 @@ public interface JobControl {
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      */
+    @Incubating
     JobSnapshot view() throws InterruptedException;
 
     /**
      * Asks for the state of the job as {@link #view()} does, without blocking. The future completes on the callback
      * executor of the client.
      */
+    @Incubating
     CompletableFuture<JobSnapshot> viewAsync();
 
     /**

@@ -1,5 +1,6 @@
 package io.quorate.job;
 
+import io.quorate.Incubating;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.internal.Printable;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param schedule the schedule of the instance that had the latest turn; empty before the first turn, and from a write
  *     by a release that does not store it until the next turn
  */
+@Incubating
 public record JobSnapshot(
         long revision,
         Optional<Instant> nextDueAt,

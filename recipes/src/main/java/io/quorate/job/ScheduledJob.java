@@ -1,5 +1,6 @@
 package io.quorate.job;
 
+import io.quorate.Incubating;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
@@ -65,6 +66,7 @@ public interface ScheduledJob extends CompetingRecipe, JobControl {
      *
      * @throws SessionClosedException if the client is closed
      */
+    @Incubating
     static Watcher<JobSnapshot> watch(RecipeHost host, String name) {
         return CachingWatcher.start(host, "scheduled job", name, RecipeKeys.of(ROOT, name), new JobProjection());
     }

@@ -200,6 +200,24 @@ final class PostgresTest {
     }
 
     @Test
+    void expireReturnsAfterTheRivalLeads(Faults faults) throws Exception {
+        try (ConfigurableApplicationContext other = startOther()) {
+            for (int round = 0; round < 20; round++) {
+                try (LeaderLatch first = quorate.leaderLatch("billing-" + round);
+                        LeaderLatch rival = other.getBean(Quorate.class).leaderLatch("billing-" + round)) {
+                    first.start();
+                    first.await(LIMIT);
+                    rival.start();
+
+                    faults.expire(quorate);
+
+                    assertThat(rival.hasLeadership()).as("round %d", round).isTrue();
+                }
+            }
+        }
+    }
+
+    @Test
     void cutClientSendsNothingUntilItIsHealed(Faults faults) throws Exception {
         Session session = quorate.context().session().get();
         Fault cut = faults.cut(quorate);
