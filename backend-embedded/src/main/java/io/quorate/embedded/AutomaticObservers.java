@@ -17,9 +17,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 
 /**
- * Lets the observers of an {@link AddressPattern} come and go. A member beyond the voters asks to be added for as long
- * as it does not serve. The leader removes an observer that stays away. Neither can change the quorum. The leader
- * refuses a member that an operator has removed.
+ * Adds and removes observers (members without a vote) automatically if all members share an {@link AddressPattern}, as
+ * the pods of a StatefulSet do. A member whose id is above the number of voters asks to be added for as long as it does
+ * not serve. The leader removes an observer that stays away. Neither can change the quorum. The leader refuses a member
+ * that an operator has removed.
  *
  * <p>Confined to the member's loop, except for the thread that asks the voters.
  */

@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 
 /**
  * Asks the leader to change the members of the ensemble. It repeats each request until the committed list has the
- * result, because a leader that ends cannot answer. The loop calls {@link #update}; any thread may add a request.
+ * result, because a request is lost if the leader changes. The ensemble's loop calls {@link #update}; any thread may
+ * add a request.
  */
 final class ChangeRequests {
 

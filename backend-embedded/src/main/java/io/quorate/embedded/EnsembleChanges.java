@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Checks requested changes of an ensemble's members, and waits for them. Thread-safe.
+ * Validates requests to add or remove members of an ensemble in several processes, and passes them to
+ * {@link ChangeRequests}, which asks the leader. {@link EnsembleMember} and remote commands call it. Thread-safe.
  *
  * @param log gets each request, with its requester and its result
  * @param eventLoops opens an event loop for each change, or fails if the member is closed

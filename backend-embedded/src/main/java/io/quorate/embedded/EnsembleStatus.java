@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Publishes the status of an ensemble in one process, and decides when the ensemble has started: when a write would
- * succeed.
+ * Supervises an {@link EmbeddedEnsemble}, whose members all run in one process. It publishes their status, and decides
+ * when the ensemble has started: when a write would succeed. The ensemble's loop updates it, and any thread reads it.
  */
 final class EnsembleStatus extends Host.Supervisor {
 

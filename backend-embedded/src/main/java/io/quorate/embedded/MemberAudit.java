@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records changes of the members in the audit log of the root namespace. Such a change is no commit, so its record
- * follows it. Thread-safe.
+ * Records changes of the ensemble's members in the audit log of the root namespace. Such a change cannot include other
+ * writes, so a short-lived session writes the record afterwards. Thread-safe.
  */
 final class MemberAudit {
 

@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Carries out the commands of a {@link RemoteMember} and of {@link AutomaticObservers}. The answer to a change is the
- * reason of its failure, or an empty text. Thread-safe.
+ * Carries out the text commands that other processes send to this member: describe the ensemble, and add or remove a
+ * member. They come from an operator's {@link RemoteMember}, or from an observer that asks to join. The answer to a
+ * change is the reason for its failure, or an empty string. Thread-safe.
  */
 record MemberCommands(MemberOptions config, MemberSupervisor supervisor, EnsembleChanges changes)
         implements TcpSettings.Commands {

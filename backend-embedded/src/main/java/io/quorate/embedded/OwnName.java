@@ -9,7 +9,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
-/** Waits until the name of a member leads to its machine. DNS learns of a new pod only after that has started. */
+/**
+ * Delays the start of a member until the host name in its address resolves to this machine. In Kubernetes, DNS learns
+ * of a new pod only after that has started.
+ */
 final class OwnName {
 
     private static final Logger log = EscapingLogger.of(EnsembleMember.class);

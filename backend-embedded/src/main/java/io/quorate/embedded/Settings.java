@@ -25,8 +25,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a member from a file, from environment variables, or from a framework. Each can be taken once. A
- * refusal names the key as the user has spelled it, the valid values, and the value unless it is a secret.
+ * The settings of a member from a file, from environment variables, or from a framework. Reading a setting removes it,
+ * so that unused ones can be reported at the end. A refusal names the key as the user has spelled it, the valid values,
+ * and the value unless it is a secret.
  */
 final class Settings {
 

@@ -8,7 +8,8 @@ import org.postgresql.core.TransactionState;
 import org.postgresql.jdbc.AutoSave;
 
 /**
- * Runs the fence's statements in the application's transaction, and keeps that from committing if they fail.
+ * Runs the statements of {@link PostgresFence}, which check a lease, in the application's transaction, and keeps that
+ * from committing if they fail.
  *
  * <p>They use the driver's connection, because a pool's SQL filter may refuse them. Confined to the caller's thread.
  */

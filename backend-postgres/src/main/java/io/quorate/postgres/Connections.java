@@ -25,7 +25,8 @@ import org.slf4j.Logger;
  * Gets the connections of a backend, and passes them between its users while the data source has none.
  *
  * <p>Each request asks the data source on a thread of its own, because a pool, its validation or a login may block
- * without a limit. If that takes long or fails, the listener gives up its connection, the <em>spare</em>. Thread-safe.
+ * without a limit. If that takes long or fails, {@link Notifications} (the listener) gives up its connection, the
+ * <em>spare</em>. Thread-safe.
  */
 final class Connections {
 

@@ -17,10 +17,11 @@ import org.slf4j.Logger;
 
 /**
  * Notifies the sessions of a backend when they have changes to fetch. It listens on a connection of its own, or polls
- * if that connection leads through a pooler. It gives the connection up when {@link Connections} needs the spare.
+ * if that connection leads through a pooler. That connection is also the backend's <i>spare</i>: it is given up when a
+ * session or a query gets none from the data source.
  *
- * <p>A notification only causes an exchange. A lost one delays a change until the session's next renewal, and loses
- * nothing. The thread and its connection exist while the backend has a session. Thread-safe.
+ * <p>A notification only makes the session ask the server. A lost one delays a change until the session's next renewal,
+ * and loses nothing. The thread and its connection exist while the backend has a session. Thread-safe.
  */
 final class Notifications {
 

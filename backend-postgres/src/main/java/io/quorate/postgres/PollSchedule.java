@@ -4,8 +4,9 @@ import io.quorate.spi.Ticker;
 import java.time.Duration;
 
 /**
- * Decides when a client behind a pooler asks for changes: after a tenth of the time since its last activity, but after
- * a second at the latest, and never before the poll interval. One thread polls, and any thread reports activity.
+ * Decides when {@link Notifications} polls for changes behind a connection pooler, where {@code LISTEN} does not work.
+ * The pause is a tenth of the time since the last activity, at most a second, and at least the poll interval. One
+ * thread polls, and any thread reports activity.
  */
 final class PollSchedule {
 

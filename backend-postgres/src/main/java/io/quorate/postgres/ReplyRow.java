@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row that the procedure {@code exchange} returns to a session that lives. Each further column would cost the
- * server time, so it has only one, with an array of pairs:
+ * Decodes the row that the stored procedure {@code exchange} returns for one round trip of a live session. Each further
+ * column would cost the server time, so it has only one, with an array of pairs:
  *
  * <pre>
  * REVISION LONGEST_TIMEOUT IS_QUARANTINED STAMP IS_SERVED ORIGIN    the results, separated by semicolons
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An entry belongs to the read with a position from 1, or to the changes at 0. A removed one has only its key.
  *
- * @param stamp the stamp of the renewal
+ * @param stamp the rising number that the server gave to this renewal of the session
  * @param longestTimeout the longest timeout of any session
  * @param isQuarantined whether the writes wait because of a failover
  * @param origin identifies the database. A session can outlive its change, as in a {@code pg_upgrade}

@@ -18,7 +18,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Checks that a server can serve this release, and creates or upgrades Quorate's schema. */
+/**
+ * Checks that a PostgreSQL server can serve this release, and creates or upgrades Quorate's schema. Each session runs
+ * {@link #prepare()} on its I/O thread before it opens.
+ */
 final class Schema {
 
     static final String SCRIPT = "/db/quorate/schema.sql";

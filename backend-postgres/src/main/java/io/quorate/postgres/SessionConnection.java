@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The connection of one session to the server. It gives up a working connection only for another one, because the pool
- * may be exhausted.
+ * Connects one session to PostgreSQL. Each {@link Exchange}, a batch of operations that also renews the session, is one
+ * call of the stored procedure {@code exchange}. After a failure, the next call reconnects. This class gives up a
+ * working connection only for another one, because the pool may be exhausted.
  *
  * <p>The session's I/O thread owns all state except the volatile fields.
  */
@@ -52,7 +53,10 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
     private final Stamps stamps;
     private final Set<KeyRange> watched = new HashSet<>();
 
-    /** The stamp of the last confirmed renewal. A server that does not know it has lost commits. */
+    /**
+     * The stamp (a rising number from the server) of the last confirmed renewal. A server that does not know it has
+     * lost commits.
+     */
     private long stamp;
 
     private long replyNanos;

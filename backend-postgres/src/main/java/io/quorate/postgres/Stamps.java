@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The stamps that a session has received from the server, and when they arrived by the client's monotonic clock.
+ * Lets one session measure how long other sessions have been silent, without the server's clock, which may jump.
  *
- * <p>Another session whose last renewal has no larger stamp than one of these has been silent for at least the age of
- * that stamp. So sessions expire without the server's clock, which may jump. Confined to the session's I/O thread.
+ * <p>A <i>stamp</i> is a rising number that the server gives to each renewal of a session. This class keeps some of
+ * this session's stamps, with their arrival times on the client's monotonic clock. {@link SessionConnection} sends them
+ * back with their ages. Another session whose last renewal has no larger stamp has been silent for at least that age,
+ * so the server can expire it. Confined to the session's I/O thread.
  */
 final class Stamps {
 

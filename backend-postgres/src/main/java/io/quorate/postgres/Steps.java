@@ -14,7 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exchange as the four parallel arrays that the procedure takes. The reads come last.
+ * Encodes an {@link Exchange}, one round trip of a session, for the stored procedure {@code exchange}. Each step is one
+ * index of four parallel arrays, as this table shows. The reads come last.
  *
  * <pre>
  * action                 key      value  number

@@ -8,7 +8,10 @@ import io.quorate.spi.WatchBatch;
 import java.util.List;
 import java.util.function.Function;
 
-/** Computes the state of a barrier from its queue. */
+/**
+ * Computes the {@link BarrierState} from a watch on the barrier's key. The value of that key is the latest round, and
+ * its children are the tickets, one entry for each party that has arrived. Used by one thread at a time.
+ */
 final class BarrierProjection implements Projection<BarrierState> {
 
     private final Key queue;

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The tickets of a barrier and its latest round, as they were at one revision. From this state alone, each party
- * decides what to do next.
+ * A barrier at one revision: a ticket (an entry that ends with its session) for each party that has arrived, and the
+ * latest round, which names the tickets that entered together. From this state alone, each {@link Party} decides what
+ * to do next.
  *
  * @param revision the revision of the state
  * @param roundRevision the revision at which the round was last changed

@@ -30,7 +30,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** A latch that has an entry for each part that was counted down. */
+/**
+ * Implements {@link DistributedCountDownLatch}. Counting a part down creates a persistent entry with the part's name
+ * below the latch's key. A waiter watches that key until it has enough children.
+ */
 final class EntryLatch implements DistributedCountDownLatch {
 
     /** The number of times that a reset starts again because the key above the parts still has children. */

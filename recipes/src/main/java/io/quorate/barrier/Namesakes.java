@@ -18,7 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Keeps a process that restarts from counting twice while the ticket of its old session still exists.
+ * Keeps a restarted process from counting as two parties of a barrier while the ticket (queue entry) of its old session
+ * still exists.
  *
  * <p>Two tickets with the same owner name and different sessions may also belong to two living processes. So the
  * earlier ticket is not removed. Its party is asked for a sign of life, and no round begins with it before it has

@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One party of a barrier, from its arrival until it has left.
  *
- * <p>A party takes a ticket. If that completes a round, it opens the round at once. If others have to arrive first, it
- * {@linkplain QuietWait waits quietly} for that. Otherwise it watches the queue, and so does each party that has
- * entered. After each change it decides from the state alone what to do next, and has at most one commit under way. Two
- * commits decide for all:
+ * <p>A party takes a ticket, which is an entry in the barrier's queue that ends with its session. If that completes a
+ * round, it opens the round at once. If others have to arrive first, it {@linkplain QuietWait waits quietly} for that.
+ * Otherwise it watches the queue, and so does each party that has entered. After each change it decides from the state
+ * alone what to do next, and has at most one commit under way. Two commits decide for all:
  *
  * <ul>
  *   <li>The last party to arrive opens the round, and the last one to end its work closes it. Both commits change the

@@ -21,7 +21,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ticket of one party. Requests it until the backend grants it, and releases it at the end.
+ * The ticket of one barrier {@link Party}: its entry in the barrier's queue, which ends with the session. This class
+ * repeats the request until the backend has created the ticket, and deletes it at the end.
  *
  * <p>Unlike a {@link io.quorate.recipe.PersistentTicket}, it does not replace a lost ticket by itself: only the party
  * knows whether that ticket was in a round. Confined to the party's serial executor.

@@ -10,7 +10,10 @@ import io.quorate.recipe.RecipeKeys;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A barrier whose parties are the tickets of a queue. */
+/**
+ * Implements {@link DistributedBarrier}. It holds no state: each call of {@code enter} creates a {@link Party}, which
+ * adds an entry to the barrier's queue and waits for the others.
+ */
 final class QueueBarrier implements DistributedBarrier {
 
     private final RecipeContext context;

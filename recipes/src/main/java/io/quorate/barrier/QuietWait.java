@@ -16,7 +16,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The wait of a party that cannot be the last one to arrive, because too few are ahead of it.
+ * Waits for a barrier's round to open, for a {@link Party} that cannot be the last to arrive because too few are ahead
+ * of it. The last party opens the round by writing the tickets (queue entries) of all parties into the value of the
+ * queue's key.
  *
  * <p>It watches its own ticket and the value of the queue, but no other party. If all parties watched the whole queue,
  * each arrival would cost a notification and a reading for each of them. Confined to an executor that runs its tasks
@@ -34,7 +36,8 @@ final class QuietWait implements Subscription {
      * Creates a wait that {@link #begin} starts.
      *
      * @param onEnd called once: with the value of the queue if that has a round with the ticket, or with nothing if the
-     *     party has to look for itself, because its ticket or the session may be gone, or because it is asked for a
+     *     party has to watch the whole queue, because its ticket or the session may be gone, or because it is asked for
+     *     a
      *     sign of life
      */
     QuietWait(Ticket ticket, Executor serialExecutor, Consumer<Optional<Entry>> onEnd) {

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A round of a barrier. It is stored as the value of the barrier's queue.
+ * One round of a barrier: the parties that entered together. Each is identified by the name of its ticket, its entry in
+ * the barrier's queue. The round is stored as the value of the queue's key.
  *
  * @param tickets the names of the tickets that have entered together
  * @param isClosed whether they have left together

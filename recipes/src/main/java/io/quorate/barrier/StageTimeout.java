@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timeout of a party for entering or for leaving. It ends early, so that the party has time to give up with a
- * certain outcome. Confined to the party's serial executor.
+ * The timeout of a barrier's {@link Party} for one stage, entering or leaving. It fires early, so that the party has
+ * time to give up and have the backend confirm that. Confined to the party's serial executor.
  */
 final class StageTimeout {
 

@@ -34,8 +34,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the requests of operators. Each future completes on a thread that must not block, at the latest after the
- * operation timeout or when the client closes. Cancelling it cancels the request. Safe for use by many threads.
+ * Sends the requests of the client's {@code Admin} to the backend. Each future completes on a thread that must not
+ * block, at the latest after the operation timeout or when the client closes. Cancelling it cancels the request. Safe
+ * for use by many threads.
  */
 public final class AdminRequests {
 

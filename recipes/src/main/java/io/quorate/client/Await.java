@@ -12,7 +12,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for asynchronous operations. An operation is cancelled when its caller stops waiting. */
+/**
+ * Blocks the calling thread until an asynchronous operation ends; the client's blocking methods are built on it. An
+ * operation is cancelled when its caller stops waiting.
+ */
 final class Await {
 
     /** The longest wait that can be counted in nanoseconds, about 292 years. */
@@ -43,7 +46,9 @@ final class Await {
         return within(left, future, onTimeout);
     }
 
-    /** Heeds an interrupt before the call on every backend alike, and not only on those that have no result at once. */
+    /**
+     * Throws if the thread is already interrupted. Otherwise a backend that answers at once would ignore the interrupt.
+     */
     private static void refuseIfInterrupted() throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();

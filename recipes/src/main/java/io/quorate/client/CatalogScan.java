@@ -17,7 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /**
- * Collects the names of all recipes.
+ * Collects the names of all recipes in the backend, such as all locks and elections, for the catalog that operators
+ * see.
  *
  * <p>Lists keys level by level, down to the names. It reads no values and no tickets, which may be far more than the
  * names. Some requests are in flight at the same time; their results are processed together, by one thread at a time.

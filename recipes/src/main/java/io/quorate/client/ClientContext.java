@@ -24,10 +24,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Gives recipes access to the parts of one client. Safe for use by many threads. */
+/**
+ * Implements {@link RecipeContext} by delegating to the sessions, executors and listeners of one client. The client has
+ * one root context; {@link #forParts} and {@link #forOperator} derive others from it. Safe for use by many threads.
+ */
 final class ClientContext implements RecipeContext {
 
-    /** The parts that the client's own context shares with those for parts of recipes. */
+    /** The services that the root context shares with the contexts derived from it. */
     record Services(
             SessionSource sessions,
             Duration operationTimeout,
@@ -43,7 +46,7 @@ final class ClientContext implements RecipeContext {
     private final CloseActions closeActions;
     private final AuditLog auditLog;
 
-    /** The client's own context; {@code null} if this is it. */
+    /** The context from which this one was derived; {@code null} for the root. */
     private final @Nullable ClientContext parent;
 
     private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();

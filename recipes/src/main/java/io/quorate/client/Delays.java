@@ -5,7 +5,10 @@ import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A source of delays that does not depend on a session. */
+/**
+ * Schedules tasks for a client, also while it has no session. It is the client's timer thread, or virtual time in a
+ * test.
+ */
 @FunctionalInterface
 interface Delays {
 

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
  */
 final class Events {
 
-    /** There is no listener. */
+    /** The instance for a client without a listener. */
     static final Events NONE = new Events(null, Runnable::run);
 
     /** How many events may wait for a slow listener. */

@@ -34,8 +34,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binds a session to the {@link Generation} of its namespace. It shows the revisions of that generation, and expires as
- * soon as a restore or a move begins.
+ * Wraps each session of a client, and binds it to the {@link Generation} of its namespace. Each restore or move of the
+ * data begins a new generation, with an offset that keeps revisions rising. This session applies the offset, and
+ * expires as soon as a restore or a move begins.
  *
  * <p>The backend reports that change before any later commit or ticket. So a write that succeeds here happened before
  * the change, and a move copies it. Leases end before the backend removes their tickets, so a move only has to wait

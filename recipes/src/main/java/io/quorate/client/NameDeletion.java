@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the entries of one name, unless a client uses it.
+ * Deletes the stored entries of one named recipe, such as a job or a counter, at an operator's request. It refuses if a
+ * client uses the name, or if the data has a <i>floor</i>: the stored minimum that keeps generated ids from repeating.
  *
  * <p>One commit deletes all data together with the empty queues. It therefore fails if a client has changed the data or
  * entered one of these queues since the read. No guard requires that a key is absent, so the deletion first creates a

@@ -8,8 +8,11 @@ import io.quorate.spi.Session;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Creates {@link Place#USED} after the first ticket of a session. No caller waits for the commit. It fails if the entry
- * exists or the client may not write it, and only the next session tries again. Thread-safe.
+ * Marks a namespace as used, so that tools can discover it: creates the entry {@link Place#USED} after a session has
+ * taken its first ticket in a queue. {@link GenerationSession} calls it.
+ *
+ * <p>No caller waits for the commit. It fails if the entry exists or the client may not write it, and only the next
+ * session tries again. Safe for use by many threads.
  */
 final class NamespaceMark {
 

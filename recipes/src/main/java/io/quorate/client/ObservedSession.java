@@ -25,7 +25,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the states and operations of a session to the user's listener. The futures are the session's own. */
+/**
+ * Reports the states and operations of a session to the user's listener. The client wraps its session in this class if
+ * it has a listener. Each method returns the future of the wrapped session.
+ */
 final class ObservedSession extends ForwardingSession {
 
     private final Events events;

@@ -11,7 +11,11 @@ import io.quorate.spi.Ticket;
 import io.quorate.spi.WatchBatch;
 import java.util.List;
 
-/** Translates the revisions in requests and results between a client and its backend, see {@link Generation}. */
+/**
+ * Translates the revisions in requests and results between a client and its backend, for {@link GenerationSession}.
+ * After a restore or a move, clients add the offset of the new {@link Generation} to the backend's revisions, so that
+ * fencing tokens keep rising.
+ */
 final class Revisions {
 
     private Revisions() {}

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Combines the sessions that a backend knows with those that the entries show. A ticket contains the owner name of its
- * client.
+ * Builds the list of sessions that operators see. It merges the sessions that the backend reports with the owners of
+ * the entries in a snapshot. A ticket (an entry in a lock queue) also supplies the owner name of its client.
  */
 final class SessionListing {
 

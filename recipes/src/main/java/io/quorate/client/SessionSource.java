@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The session of one client: the open one, or a new one after that has ended.
+ * Supplies the session of one client: returns the open one, and opens a new one on demand after that has ended.
  *
  * <p>A session is never replaced silently: what was held under the old one is lost, and only an operation that begins
  * afterwards asks for a new one. Safe for use by many threads.

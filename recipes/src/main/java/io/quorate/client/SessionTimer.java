@@ -8,8 +8,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A task that runs after a delay on a session's time, or when the session ends, which would otherwise swallow the
- * timer.
+ * Runs a task once, after a delay on a session's event loop. If the session ends first, the task runs at that moment,
+ * because the event loop would drop it. The client uses this timer for retries that must not need a new thread.
  */
 final class SessionTimer implements Subscription {
 

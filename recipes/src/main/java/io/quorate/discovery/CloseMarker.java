@@ -9,7 +9,8 @@ import io.quorate.spi.WatchBatch;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The entry of a service whose revision says when an instance was closed last.
+ * Lets the callers of a service tell an instance that was closed from one that crashed or was cut off. The marker is
+ * one entry for each service, and its revision says when an instance was closed last.
  *
  * <p>A watch may skip the state in which an instance drains. The instance therefore writes the marker after it has
  * marked itself as draining, and before it removes its entry. A caller that has skipped that state sees the marker

@@ -17,7 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** A registration that is a membership in the group of the service. */
+/**
+ * Implements {@link ServiceRegistration} as a membership in a group with the name of the service. Closing marks the
+ * instance as draining, waits for the drain time so that callers notice, and then leaves the group.
+ */
 final class GroupRegistration extends Recipe implements ServiceRegistration {
 
     private static final Logger log = EscapingLogger.of(GroupRegistration.class);

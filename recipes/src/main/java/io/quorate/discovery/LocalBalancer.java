@@ -24,7 +24,11 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the group of a service, and chooses among its members for each call. */
+/**
+ * Implements {@link ServiceBalancer}. It watches the registered instances of a service, and passes them to
+ * {@link Peers}, which decides which of them may be called. Each call picks an instance on the caller's thread, without
+ * a request to the backend, and reports its outcome to {@code Peers}.
+ */
 final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements ServiceBalancer {
 
     private final StripedRandom random;

@@ -6,8 +6,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * One registration of an instance, as this client sees it. An instance that registers again is another peer, so that it
- * inherits neither the failures nor the calls in flight of its predecessor.
+ * A balancer's state for one registration of a service instance: its calls in flight, its failures, whether it is
+ * <i>ejected</i> (gets no calls after failures), and whether it is <i>missing</i> (its registration vanished without a
+ * close). An instance that registers again is another peer, so that it inherits neither failures nor calls.
  *
  * <p>Each call counts itself here. The lock of {@link Peers} guards everything else.
  */

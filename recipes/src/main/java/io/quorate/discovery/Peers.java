@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The instances of a service as this client sees them: which are registered, which are missing, and which are ejected.
+ * Decides which instances of a service a {@link LocalBalancer} may call. An instance is <i>ejected</i> for a while
+ * after failures. It is <i>missing</i> if its registration vanished without a close; missing instances are still called
+ * if they are the majority, because they may only be cut off from the backend.
  *
  * <p>A call reads the selection from a volatile field. A lock guards everything else, which changes only with the
  * registrations and when instances fail.

@@ -5,7 +5,11 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The instances that share the calls at the moment, by their weights. Immutable. */
+/**
+ * Picks the service instance for a call, among those that a balancer may use at the moment. It compares the load of two
+ * instances drawn by weight ("power of two choices"), or hashes a key. {@link Peers} builds a new selection whenever
+ * the usable instances change. Immutable.
+ */
 final class Selection {
 
     static final Selection NONE = new Selection(List.of());

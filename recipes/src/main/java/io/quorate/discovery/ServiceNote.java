@@ -7,7 +7,10 @@ import io.quorate.recipe.Fields;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The data of an instance in the group of its service: one line of text for each field. */
+/**
+ * Encodes and decodes the data that a service instance publishes when it registers: its address, weight, zone, metadata
+ * and whether it is draining. Each field is one line of text.
+ */
 final class ServiceNote {
 
     private static final String HEADING = "quorate service instance 1";

@@ -16,7 +16,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Computes the instances of a service from the members of its group. */
+/**
+ * Computes the {@link ServiceSnapshot} of a service from the batches of a watch. Each instance is a member of the
+ * service's group, with its address as the member's data. Members whose data cannot be read are logged and left out.
+ */
 final class ServiceProjection implements Projection<ServiceSnapshot> {
 
     private static final Logger log = EscapingLogger.of(ServiceProjection.class);

@@ -6,7 +6,10 @@ import io.quorate.recipe.Projection;
 import io.quorate.spi.WatchBatch;
 import java.util.List;
 
-/** Computes the members of a group from the tickets in its queue. */
+/**
+ * Computes the {@link GroupSnapshot} of a group from the batches of a watch. Each member is one entry (a ticket) in the
+ * group's queue. Used by one thread at a time.
+ */
 final class GroupProjection implements Projection<GroupSnapshot> {
 
     private final OrderedTickets<GroupMember> members;

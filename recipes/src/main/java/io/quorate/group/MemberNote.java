@@ -9,8 +9,8 @@ import io.quorate.TooLargeException;
 import java.util.Arrays;
 
 /**
- * The content of a member's ticket: the owner name of its client, a line break, and its data. An owner name has no line
- * break.
+ * Encodes and decodes the value of a group member's entry (its ticket): the owner name of its client, a line break, and
+ * its data. An owner name has no line break.
  */
 final class MemberNote {
 

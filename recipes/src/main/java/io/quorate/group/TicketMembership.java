@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** A membership that is a ticket in the queue of the group. */
+/**
+ * Implements {@link Membership} as an entry in the group's queue that ends with the session. The
+ * {@link PersistentTicket} creates that entry again whenever it is lost.
+ */
 final class TicketMembership extends Recipe implements Membership {
 
     private static final String LABEL = "m";

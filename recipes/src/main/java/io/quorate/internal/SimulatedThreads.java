@@ -1,6 +1,9 @@
 package io.quorate.internal;
 
-/** A callback executor that also supplies the threads for a client's blocking tasks, so that they follow its time. */
+/**
+ * A callback executor that also supplies the threads for a client's blocking tasks. The test kit implements it, so that
+ * these tasks run in virtual time.
+ */
 public interface SimulatedThreads {
 
     /** Runs a task on a new thread. */

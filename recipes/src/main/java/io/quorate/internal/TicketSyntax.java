@@ -2,7 +2,10 @@ package io.quorate.internal;
 
 import java.util.function.BiFunction;
 
-/** The form of a ticket's name: a label, an id and a sequence number, separated by dashes. */
+/**
+ * Recognizes the name of a ticket, which is an entry in a lock queue. The name consists of a label, an id and a
+ * sequence number, separated by dashes. Ordinary keys must not have this form.
+ */
 public final class TicketSyntax {
 
     /** The most characters of a label. */

@@ -12,9 +12,10 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Remembers what became of the runs whose term ended before the backend confirmed the result.
+ * Remembers the outcomes of this instance's job runs that the backend had not confirmed when the instance's <i>term</i>
+ * (its leadership of the job) ended.
  *
- * <p>The next term records such a run as lost. Only this instance knows that the task never began, or that it
+ * <p>The next leader records such a run as lost. Only this instance knows that the task never began, or that it
  * succeeded. It corrects the entry as soon as it can, without a term: a token belongs to one run, so a correction
  * cannot affect another one, and has no effect the second time. Confined to the job's serial executor.
  */

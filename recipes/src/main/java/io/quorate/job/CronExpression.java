@@ -24,7 +24,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The local times that a cron expression names. */
+/**
+ * A parsed cron expression in the dialect of Unix, Spring or Quartz. It finds the next matching local date and time;
+ * {@link CronSchedule} adds the time zone. Immutable.
+ */
 final class CronExpression {
 
     /** The ways to number the days of the week. */

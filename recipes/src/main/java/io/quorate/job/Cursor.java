@@ -4,7 +4,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The progress of one schedule of a job. The entry has one for each schedule that was deployed lately.
+ * How far one schedule of a job has been processed. The job's stored entry has one cursor for each schedule that was
+ * deployed lately, because instances have different schedules during a rolling update.
  *
  * @param beginning the cursor covers no due time up to this instant
  * @param decidedUntil every due time of this schedule up to this instant has run, waits for its run, or was skipped

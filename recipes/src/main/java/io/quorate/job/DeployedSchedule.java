@@ -11,7 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The schedule of one instance, and the time since which the instance has it.
+ * The schedule that this instance has for a job, and the time since which it has had it. Instances may have different
+ * schedules during a rolling update, so the job's stored record tracks the progress of each in a {@link Cursor}. This
+ * class finds and creates the cursor of its schedule, and enumerates due times.
  *
  * <p>Confined to the job's serial executor, except for {@link #started}.
  */
@@ -48,7 +50,7 @@ final class DeployedSchedule {
         return earliest;
     }
 
-    /** Returns the time after which this instance answers for its due times, whatever the entry says. */
+    /** Returns the time after which this instance is responsible for its due times, whatever the stored record says. */
     Instant since(Instant now) {
         Instant start = started(now);
         return upToDateAt.isAfter(start) && !upToDateAt.isAfter(now) ? upToDateAt : start;

@@ -37,10 +37,10 @@ final class DueTimes {
     private final DeployedSchedule schedule;
     private final JobSettings settings;
 
-    /** The last time at which this instance saw the job advance, by its own clock. */
+    /** The last time at which this instance saw a leader advance the job, by its own clock. */
     private @Nullable Instant servedAt;
 
-    /** An instance during its term, which has a fencing token. */
+    /** The instance that decides, with the fencing token of its leadership (its <i>term</i>); 0 if it does not lead. */
     record Runner(String instance, long token) {}
 
     /**

@@ -14,7 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Runs the user's task for one claimed due time, and again after failures. Confined to the job's serial executor. */
+/**
+ * Runs the user's task of a scheduled job for one due time, and retries it after failures. A {@link JobTerm} creates it
+ * after claiming that due time; {@code term} is the leadership under which the task runs. Confined to the job's serial
+ * executor.
+ */
 final class Execution {
 
     private static final Logger log = EscapingLogger.of(Execution.class);

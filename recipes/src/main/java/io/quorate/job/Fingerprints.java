@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Recognises a schedule after a restart. Confined to the job's serial executor.
+ * Computes the fingerprint of a job's schedule, by which an instance finds the stored progress (the {@link Cursor}) of
+ * its schedule after a restart. Confined to the job's serial executor.
  *
  * <p>A lambda has no name that survives a restart, so a fingerprint is a hash of due times after an instant: the next
  * few, the first one after each hour of the next eight days, and the first one after each day of the next five weeks.

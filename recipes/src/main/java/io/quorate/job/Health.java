@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether an instance whose task has failed leaves the next runs to the others.
+ * Decides whether an instance on which a scheduled job's task has failed leaves the next runs to other instances.
  *
  * <p>The instance yields the next run, and further ones while they succeed, which shows that the fault is its own.
  * After successive failures it yields 4, 16 and then 64 runs, and tries one in between. Confined to the job's serial
@@ -53,7 +53,7 @@ final class Health {
         refusal = cause;
     }
 
-    /** Returns whether the instance should give up the term that has just begun. */
+    /** Returns whether the instance should give up the leadership of the job, which it has just gained. */
     boolean shouldYield(JobRecord record, long nowNanos) {
         List<Run> recent = record.runs().stream()
                 .filter(run -> run.outcome() != Outcome.SKIPPED && run.token() > failedToken)

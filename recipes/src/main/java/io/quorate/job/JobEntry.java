@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The entry of a job, as this instance has seen it last, and the way to change it.
+ * Watches and changes the backend entry in which all instances of a scheduled job share its state, a {@link JobRecord}.
+ * Each change is a compare-and-set. The job's leader also guards its changes by its leadership (its <i>term</i>).
  *
  * <p>Every instance follows the entry. If an operator deletes it, the next leader creates it again and still knows
  * which due times have run.

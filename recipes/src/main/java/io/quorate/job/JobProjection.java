@@ -5,7 +5,10 @@ import io.quorate.spi.WatchBatch;
 import java.util.List;
 import java.util.Optional;
 
-/** Computes what users see of a job from its entry. If that cannot be read, the last state remains. */
+/**
+ * Computes the {@link JobSnapshot} that a watcher of a job shows, from the job's stored entry. If the entry cannot be
+ * read, the last snapshot remains.
+ */
 final class JobProjection implements Projection<JobSnapshot> {
 
     static final JobSnapshot NOTHING =

@@ -21,12 +21,12 @@ import java.util.stream.Collectors;
  * The state on which all instances of a job agree: the value of its entry.
  *
  * @param decidedUntil no due time up to this instant runs, unless it is in {@code overdue}
- * @param nextDueAt the due time of the next run, for people who look
+ * @param nextDueAt the due time of the next run
  * @param overdue the due times that passed and still have to run, oldest first
  * @param requestedAt when a run was asked for, if it has not begun
  * @param pause why no run may begin, if that is so
  * @param runs the latest runs, newest first; only the first one can be in progress
- * @param cursors the progress of each schedule; first that of the instance which had the latest term
+ * @param cursors the progress of each schedule; first that of the job's latest leader
  * @param resumedAt the end of the latest pause
  * @param schedule describes the first cursor's schedule, for display. Earlier releases ignore its fields and drop them
  *     when they write, so it is never that of another schedule

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The user's task, blocking or not. Safe for use by many threads. */
+/** Adapts the user's task of a scheduled job, blocking or asynchronous, to one form. Safe for use by many threads. */
 interface JobTask {
 
     /**

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One term of an instance: it waits for a due time, claims it, runs the task, and records how that ended. Then the next
- * instance leads.
+ * Drives one <i>term</i>, which is one instance's leadership of a scheduled job. It waits for a due time, claims it by
+ * a write to the job's stored entry, runs the task, and records the outcome. Then the next instance leads.
  *
  * <p>Confined to the job's serial executor.
  */
@@ -67,7 +67,7 @@ final class JobTerm {
     /** Whether it is the answer to a claim that is awaited, so that no task runs. */
     private boolean isClaiming;
 
-    /** Whether something has changed while this term was busy. */
+    /** Whether the entry has changed, or a timer has fired, while this term was busy. */
     private boolean hasToLookAgain;
 
     /** The last claim of this term, while the backend may have it and its task has not begun. */

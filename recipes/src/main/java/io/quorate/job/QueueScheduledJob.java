@@ -25,7 +25,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** A job whose runs are claimed in one entry, by the instance whose ticket is the first of a queue. */
+/**
+ * Implements {@link ScheduledJob} on a leader election. Each leadership (a <i>term</i>) runs a {@link JobTerm}, which
+ * claims one due time in the job's stored entry and runs the user's task. Between terms, the {@link Standby} keeps that
+ * entry up to date. Pausing, resuming and requesting a run are changes of the same entry.
+ */
 final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     private static final Logger log = EscapingLogger.of(QueueScheduledJob.class);

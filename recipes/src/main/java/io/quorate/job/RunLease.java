@@ -9,7 +9,10 @@ import io.quorate.recipe.Listeners;
 import java.time.Instant;
 import java.util.function.Consumer;
 
-/** The term of an instance, as the task of its run sees it. */
+/**
+ * The {@link JobRun} that the user's task receives. It forwards to the leadership ({@code term}) that this instance
+ * holds in the job's election, and adds the due time of the run.
+ */
 final class RunLease extends ForwardingLeadership implements JobRun {
 
     private final Instant dueAt;

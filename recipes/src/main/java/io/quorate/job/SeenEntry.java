@@ -8,12 +8,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The entry of a job as an instance has seen it last.
+ * The stored entry of a scheduled job, as this instance's watch has last reported it.
  *
  * @param entry the entry; empty if there is none
  * @param decidedUntil until when due times were decided, by the last record that this instance has seen; it outlives
  *     the entry
- * @param advances how often the watch has reported without delay that a term claimed a run or moved its cursor
+ * @param advances how often the watch has reported without delay that the job's leader claimed a run or recorded
+ *     progress in its schedule
  */
 record SeenEntry(Optional<Entry> entry, Optional<Instant> decidedUntil, long advances) {
 

@@ -10,8 +10,10 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 
 /**
- * The work of an instance between its terms: it corrects the record of its own runs, and adds the due times that only
- * its schedule has. If all instances have the same schedule, it sends nothing. Confined to the job's serial executor.
+ * Keeps the job's stored entry up to date while this instance is not the job's leader (between its <i>terms</i>). It
+ * corrects the recorded outcomes of this instance's runs, and adds the due times that only this instance's schedule
+ * has, as during a rolling update. Without a correction or a differing schedule, it sends nothing. Confined to the
+ * job's serial executor.
  */
 final class Standby {
 

@@ -10,7 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Moves the cursor of an instance's schedule forward in one record. Each due time on the way is kept or skipped. */
+/**
+ * One pass over the due times of this instance's schedule that have passed since its {@link Cursor}, the stored
+ * position up to which they were handled. Each due time is either added to the record's overdue list, from which the
+ * leader runs it, or recorded as skipped.
+ *
+ * <p>{@link DueTimes} creates a sweep for each decision, on the job's serial executor. The sweep only computes the next
+ * {@link JobRecord}; it writes nothing. A <i>term</i> is one instance's leadership of the job.
+ */
 final class Sweep {
 
     private final DeployedSchedule schedule;

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Brings one candidate into the queue, again after each term. It takes a ticket and waits for the grant. Attempts that
- * fail are repeated after growing pauses. The {@link Listener} decides how long the candidate leads, and whether it
- * joins the queue again.
+ * Enters one candidate into an election's queue, again after each term (one leadership). It appends a ticket, an entry
+ * that ends with the session, and waits until that ticket is the first. Attempts that fail are repeated after growing
+ * pauses. The {@link Listener} decides how long the candidate leads, and whether it joins the queue again.
  *
  * <p>Confined to the candidate's serial executor, to which it forwards everything that happens on other threads.
  */

@@ -6,7 +6,10 @@ import io.quorate.lease.ForwardingLease;
 import io.quorate.lease.LeaseTask;
 import java.util.concurrent.CompletableFuture;
 
-/** A view of a term, for recipes that are built on an election and add their own data, as a job adds the due time. */
+/**
+ * Forwards to a {@link Leadership}. Recipes that are built on an election extend it to add their own data, as a job
+ * adds the due time.
+ */
 @ForAuthors
 public abstract class ForwardingLeadership extends ForwardingLease implements Leadership {
 

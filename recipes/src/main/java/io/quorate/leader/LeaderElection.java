@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A candidate that runs a task while it leads.
  *
- * <p>The election asks the task to stop before the proof of leadership ends, by the {@linkplain Builder#stopGrace stop
- * grace}, so that the task can finish while no other candidate leads. After a loss that could not be foreseen, it asks
- * at once. The {@link Requeue} policy decides what follows a term.
+ * <p>The election asks the task to stop before its lease expires, by the {@linkplain Builder#stopGrace stop grace}, so
+ * that the task can finish while no other candidate leads. After a loss that could not be foreseen, it asks at once.
+ * The {@link Requeue} policy decides what follows a term.
  *
  * <p>The next term begins only after the task of the last one has ended, or has ignored the request to stop for the
  * {@linkplain Builder#closeTimeout close timeout}. The election then abandons that task and continues with a new token.
@@ -133,8 +133,8 @@ public interface LeaderElection extends Candidate {
         }
 
         /**
-         * Sets how long before the end of its proof a task is asked to stop; not negative, and less than a quarter of
-         * the session timeout. The default is a tenth of the session timeout.
+         * Sets how long before its lease expires a task is asked to stop; not negative, and less than a quarter of the
+         * session timeout. The default is a tenth of the session timeout.
          */
         public Builder stopGrace(Duration grace) {
             this.stopGrace = notNegative(grace, "stop grace");

@@ -7,13 +7,15 @@ import io.quorate.recipe.Projection;
 import io.quorate.spi.WatchBatch;
 import java.util.Optional;
 
-/** Computes who leads from the tickets of the candidates. */
+/**
+ * Computes the leader of one election from the batches of a watch, for {@link Candidate#watchLeader}. Each candidate
+ * has an entry (a ticket) in the election's queue, and the oldest one leads.
+ */
 final class LeaderProjection implements Projection<Optional<Contender>> {
 
     private final OrderedTickets<Contender> candidates;
     private Optional<Contender> latest = empty();
 
-    /** Creates a projection of a queue without candidates. */
     LeaderProjection(Key queue) {
         this.candidates = new OrderedTickets<>(queue, Contender::of);
     }

@@ -7,7 +7,7 @@ import io.quorate.lease.LeaseTask;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One term of a leader.
+ * One term of a leader: the time from its election until it steps down or loses the leadership.
  *
  * <p>The promises of {@link Lease} hold here as well: while {@link #isHeld()} is true, no other candidate leads, the
  * deadline is proven, and a term that is lost never comes back.

@@ -8,7 +8,10 @@ import io.quorate.spi.Ticker;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the terms and failures of one candidate to the user's listener. Confined to the candidate's executor. */
+/**
+ * Emits the {@link LeadershipEvent}s of one candidate to the user's listener, and measures how long it waited and led.
+ * Confined to the candidate's serial executor.
+ */
 final class LeadershipObservation {
 
     private final String family;

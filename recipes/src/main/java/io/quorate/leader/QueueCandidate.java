@@ -18,7 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A candidate that holds a ticket in a queue: the common part of a latch and an election.
+ * The common part of {@link LeaderLatch} and {@link LeaderElection}: it keeps the present {@link Term} (one
+ * leadership), the state and the user's listeners. Its {@link Candidacy} waits in the election's queue and reports the
+ * grant; the subclass decides when a term ends.
  *
  * <p>Only the serial executor writes the fields.
  */

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * An election whose leader is the first ticket of a queue.
+ * Implements {@link LeaderElection}: runs the user's task in each term, which is one leadership of this candidate.
  *
- * <p>A term has two ends, that of the ownership and that of the task, in either order. The first one brings about the
- * second one, and after that the next term can follow.
+ * <p>The lease and the task may end in either order. The end of the lease asks the task to stop, and the end of the
+ * task releases the lease. The next term can begin once both have ended. Only the serial executor changes the state.
  */
 final class QueueLeaderElection extends QueueCandidate implements LeaderElection {
 
@@ -53,7 +53,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     private final Duration firstDelay;
     private final Backoff pauses;
 
-    /** Stops the task before its proof ends, and then abandons it. */
+    /** Stops the task before its lease expires, and later abandons it. */
     private final Timer termTimer = newTimer();
 
     private final Timer closeTimer = newTimer();
@@ -178,7 +178,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         return isCancelled && term.shouldStop() ? null : cause;
     }
 
-    /** Stops the task before its proof ends. Renewals move that moment, so the timer checks it again each time. */
+    /** Stops the task before its lease expires. Renewals move that moment, so the timer checks it again each time. */
     private void stopInTime(Run run) {
         Duration left = run.term.remaining().minus(stopGrace);
         if (left.isNegative() || left.isZero()) {

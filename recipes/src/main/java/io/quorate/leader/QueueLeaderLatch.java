@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A latch whose leader is the first ticket of a queue. */
+/**
+ * Implements {@link LeaderLatch}. It keeps each term (one leadership) until that is lost or given up, and then joins
+ * the election's queue again. It also completes the callers of {@code await}, on its serial executor.
+ */
 final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
 
     private final List<CompletableFuture<Leadership>> waiters = new ArrayList<>();

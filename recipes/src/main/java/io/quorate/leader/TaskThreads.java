@@ -10,8 +10,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs the blocking tasks of one term, and interrupts them when the term has to stop. The interrupt reaches only the
- * task, and nothing that its thread does later. Safe for use by many threads.
+ * Runs the blocking tasks of one leadership ({@link Term}), and interrupts them when the leader has to stop. The
+ * interrupt reaches only the task, and nothing that its thread does later. Safe for use by many threads.
  */
 final class TaskThreads {
 

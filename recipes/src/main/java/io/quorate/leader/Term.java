@@ -11,7 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** An ownership as a leader sees it. */
+/**
+ * Implements {@link Leadership} for one term, the time from a candidate's election to the end of its leadership. It
+ * wraps the lease of the candidate's queue entry ({@code ownership}), and adds the request to stop and the threads for
+ * blocking tasks. Safe for use by many threads.
+ */
 final class Term extends ForwardingLease implements Leadership {
 
     private final TicketLease ownership;

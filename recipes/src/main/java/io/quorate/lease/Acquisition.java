@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One attempt to acquire a lease, from the request to the grant.
+ * One attempt to acquire a lease, from the request to the grant. It gets a session, appends a ticket (an entry of that
+ * session) to each queue, and waits until all are granted. Each granted ticket is an {@link Ownership}.
  *
  * <p>The user may complete the future of {@link #begin()} at any time, for example by cancelling it or with a timeout.
  * The attempt then removes its tickets from the backend, and releases a grant that comes too late.

@@ -5,7 +5,10 @@ import io.quorate.Subscription;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one task on the calling thread, and interrupts it if its lease is lost. No later code sees that interrupt. */
+/**
+ * Runs the task of {@link Acquirable#call} on the calling thread, and interrupts it if its lease is lost. The interrupt
+ * is cleared when the task ends, so no later code sees it. One instance serves one call.
+ */
 final class BlockingRun {
 
     private final Thread thread = Thread.currentThread();

@@ -6,7 +6,10 @@ import io.quorate.spi.Session;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Finds the queues of each session of a client, and ends their leases when the client closes. */
+/**
+ * Holds the {@link SessionQueues} of each session of a client, and ends their leases when the client closes. Each
+ * client has one instance, in which an {@link Acquisition} looks up the lock queues of its session.
+ */
 final class ClientQueues {
 
     /** Each entry is confined to the event loop of its session. Two exist only while the older session is ending. */

@@ -46,7 +46,8 @@ public interface Lease {
      * Checks that the ownership is proven for at least the given time from now.
      *
      * @param atLeast not negative
-     * @throws OwnershipLostException if the lease is lost, or if the proof ends sooner; in the latter case the lease
+     * @throws OwnershipLostException if the lease is lost, or if it is proven for a shorter time; in the latter
+     *     case the lease
      *     stays held and a renewal may prove it for longer
      */
     void ensureHeld(Duration atLeast);

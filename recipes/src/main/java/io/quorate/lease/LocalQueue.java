@@ -30,14 +30,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The waiters and holders of one session in one queue.
+ * Decides when the tickets (queue entries) of one session in one lock queue are granted. It holds the session's waiters
+ * and holders, and evaluates the {@link GrantRule} whenever its {@link QueueTracker} reports a change.
  *
  * <p>This class evaluates only the session's first waiter, and watches only the tickets that block it, because no later
  * waiter can be granted earlier. So a hand-over is one notification to one session. It needs no request if the waiter
  * was right behind the ticket that has left.
  *
  * <p>A ticket that the rule allows is granted only while the session is connected, the ticket was seen over the present
- * connection, and the proven deadline lies ahead. Then the ticket exists, and no client can hold a conflicting lease.
+ * connection, and the session's proven deadline (before which the backend cannot expire it) lies ahead. Then the ticket
+ * exists, and no client can hold a conflicting lease.
  *
  * <p>The session keeps no ticket that it cannot follow. If the backend refuses or ends a watch, the waiters that depend
  * on it fail and release their tickets, and a holder loses its lease. Later waiters try again.
@@ -500,7 +502,7 @@ final class LocalQueue implements QueueTracker.Listener {
         return session.provenUntilNanos() - session.ticker().nanos() > 0;
     }
 
-    /** Asks for a proof that the session lives: a linearizable read by this session is one. */
+    /** Renews the session's proven deadline by a linearizable read, which shows that the session lives. */
     private void confirm(Ticket ticket) {
         if (confirming) {
             return;

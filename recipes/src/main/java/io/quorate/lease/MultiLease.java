@@ -12,7 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Several ownerships that end together. They have one session, and with it one deadline. */
+/**
+ * The single lease that the user gets for several locks acquired together, see {@link WaitQueue#togetherWith}. Each
+ * part is the lease of one lock; if one is lost, the others are released. All parts have the same session, and
+ * therefore the same deadline. Safe for use by many threads.
+ */
 final class MultiLease extends ForwardingLease implements LockLease {
 
     private final List<Ownership> parts;

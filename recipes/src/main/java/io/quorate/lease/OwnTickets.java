@@ -15,8 +15,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tickets of one session in one queue, of which there may be very many: no method takes time in proportion to their
- * number unless it returns as many. Confined to the session's event loop.
+ * Indexes the tickets (queue entries) that one session has in one queue, for {@link QueueTracker}. It records three
+ * facts about each ticket: whether it is <i>watched</i>; whether it is <i>listed</i>, which means that the tickets
+ * ahead of it are known; and whether it is <i>certain</i>, which means that it was seen to exist after another ticket
+ * last left.
+ *
+ * <p>There may be very many tickets, so no method takes time in proportion to their number unless it returns as many.
+ * Confined to the session's event loop.
  */
 final class OwnTickets {
 

@@ -30,7 +30,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A granted ticket: the lease of a lock, and the base of all other leases and leaderships.
+ * The lease of one granted ticket (queue entry). Locks return it directly, and all other leases and leaderships wrap
+ * it. It is held until the session's <i>proven</i> deadline: the time before which the backend cannot have expired the
+ * session.
  *
  * <p>The thread that first observes the end, such as a deadline that has passed or a deleted entry, sets its cause by
  * one compare-and-set. It then calls the callbacks and removes the ticket. Everything else happens on the session's

@@ -4,7 +4,7 @@ import io.quorate.Bytes;
 import io.quorate.Key;
 
 /**
- * The entry beside a queue on which the rule of the queue depends.
+ * An entry on which the {@link GrantRule} of a queue depends, such as the number of permits of a semaphore.
  *
  * @param key the key of the entry
  * @param initial its value until a client changes it

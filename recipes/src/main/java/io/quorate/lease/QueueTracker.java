@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The state of one queue as a session knows it: the session's own tickets, and the tickets that they wait for.
+ * Tracks one lock queue for a {@link LocalQueue}, by watches and listings: the session's own tickets (queue entries),
+ * and the tickets that they wait for.
  *
  * <p><b>Safety.</b> The tickets that are really ahead of one of the session's tickets are always among those that
  * {@link #ahead} returns. That list may contain tickets that have left, but it never misses one that exists:

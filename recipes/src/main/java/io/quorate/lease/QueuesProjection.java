@@ -16,7 +16,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Computes the holders and waiters of all queues of one kind, by their names. */
+/**
+ * Computes the holders and waiters of all queues of one kind, such as all locks, from the batches of a watch. The
+ * result is keyed by name, and is the state of {@link WaitQueue#watchAll}. Used by one thread at a time.
+ */
 final class QueuesProjection implements Projection<SortedMap<String, QueueView>> {
 
     private final Key queues;
@@ -62,7 +65,7 @@ final class QueuesProjection implements Projection<SortedMap<String, QueueView>>
         return latest;
     }
 
-    /** Applies a change, and returns the queue whose holders may be others now. */
+    /** Applies a change, and returns the queue whose holders may have changed. */
     private Optional<Key> changedBy(WatchBatch.Change change) {
         Optional<String> setting = settings.equals(queues) ? Optional.empty() : nameOf(settings, change.key());
         if (setting.isPresent()) {

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Stores a {@link Revocation} for the present holders of one queue. Confined to the session's event loop. */
+/**
+ * Implements {@link Contended#requestRevocation}: lists the holders of one queue, and stores a {@link Revocation} entry
+ * that asks them to release. Confined to the session's event loop.
+ */
 final class RevocationSender {
 
     private final Session session;

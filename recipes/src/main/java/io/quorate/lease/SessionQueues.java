@@ -17,7 +17,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 
 /**
- * The queues in which one session has tickets. Confined to the session's event loop, except for {@link #session()}.
+ * The lock queues in which one session has tickets (queue entries), each as a {@link LocalQueue}. {@link Acquisition}
+ * joins and leaves queues through this class, which also passes the session's state changes on to them. Confined to the
+ * session's event loop, except for {@link #session()} and {@link #dropIdle()}.
  *
  * <p>A {@link LocalQueue} keeps its state for a few seconds after the last use, because clients often acquire the same
  * lock again soon. The number of idle queues is bounded.

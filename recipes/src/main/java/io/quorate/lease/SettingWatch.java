@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry beside a queue on which its rule depends, watched by a session for as long as it has tickets there.
+ * Watches the entry on which the grant rule of a queue depends, such as the number of permits of a semaphore. A
+ * {@link LocalQueue} keeps this watch for as long as its session has tickets in the queue.
  *
  * <p>If the entry is missing, the session creates it. If several sessions try, one succeeds, and the others see its
  * value. A session that may not watch or create the entry, for lack of rights or at a limit, gets an error. Confined to

@@ -7,7 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes the tickets that each acquisition of a recipe takes: one in each of its queues.
+ * Describes how a {@link WaitQueue} acquires. Each acquisition appends one ticket to each of the queues; a ticket is an
+ * entry that belongs to the session, like an ephemeral sequential node in ZooKeeper.
  *
  * @param name the name of the recipe, for events
  * @param description the recipe in words, for messages

@@ -19,11 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Finds out without a write whether a new ticket would be granted at once in some queues, or whether others still block
- * a waiting one.
+ * Finds out by reads alone whether a new ticket would be granted at once, or whether others still block a waiting one.
+ * {@link Acquisition} runs this check before a {@code tryAcquire}, and when a timed wait is over.
  *
- * <p>A blocking ticket may share its grant, although its label says that it does not. Only its value shows that, so the
- * check reads it as well.
+ * <p>A blocking ticket may share its grant although its label is exclusive, as a downgraded write lock does. Only its
+ * value shows that, so the check reads it as well.
  */
 final class TryAcquireCheck {
 

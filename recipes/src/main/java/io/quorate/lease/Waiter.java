@@ -8,7 +8,8 @@ import io.quorate.spi.Ticket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits in one queue for this process, from the request for its ticket until the grant or the end of the wait.
+ * One acquisition's wait in one lock queue, from the request for its ticket (its entry in the queue) until the grant or
+ * the end of the wait. {@link Acquisition} implements the callbacks.
  *
  * <p>The {@link LocalQueue} of the queue reports what happens to it. After {@link #hasToWait()}, which may be left out,
  * exactly one of the other reports follows. Confined to the session's event loop.
@@ -34,19 +35,19 @@ abstract class Waiter {
         this.rule = rule;
     }
 
-    /** The ticket exists, and others are ahead. */
+    /** Called when the ticket exists, and others are ahead. */
     abstract void hasToWait();
 
-    /** Makes the ownership of the ticket, which is being granted. */
+    /** Creates the lease for the ticket, which is being granted. */
     abstract Ownership own(Ticket granted);
 
-    /** The ticket is granted. The waiter must release the ownership. */
+    /** Called when the ticket is granted. The waiter must release the lease. */
     abstract void granted(Ownership ownership);
 
-    /** Another client or an operator deleted the ticket. This client can take another one. */
+    /** Called when another client or an operator has deleted the ticket. This client can take another one. */
     abstract void removed();
 
-    /** There will be no grant, because the session has ended or the request was refused. */
+    /** Called when there will be no grant, because the session has ended or the request was refused. */
     abstract void failed(QuorateException cause);
 
     /** Returns the ticket, which has arrived. */

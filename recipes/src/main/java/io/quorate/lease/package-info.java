@@ -1,5 +1,5 @@
 /**
- * Ownership that is proven, fenced and guarded: one idea for locks and leadership.
+ * Leases with a deadline and a fencing token, which locks and leader elections share.
  *
  * <p>A {@link io.quorate.lease.Lease} is one grant, with one fencing token. While {@code isHeld()} is true and clocks
  * run within 0.1 % of true time, no other client holds what it grants. Even if clocks and pauses break that, a stale

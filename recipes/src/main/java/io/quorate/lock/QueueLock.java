@@ -16,7 +16,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Lock;
 
-/** A lock whose holder is the first ticket of a queue. */
+/**
+ * Implements {@link DistributedLock} as a {@link WaitQueue} with the default rule: each acquisition appends an entry (a
+ * ticket), and the oldest one holds the lock.
+ */
 final class QueueLock extends WaitQueue implements DistributedLock {
 
     private final RecipeContext context;

@@ -7,7 +7,10 @@ import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
 
-/** A lock for reading and writing, whose readers and writers are tickets of one queue. */
+/**
+ * Implements {@link DistributedReadWriteLock}. Readers and writers wait in the same {@link WaitQueue} under different
+ * labels, and {@link ReadWriteRule} decides which of them hold the lock.
+ */
 final class QueueReadWriteLock extends WaitQueue implements DistributedReadWriteLock {
 
     private final Acquirable<LockLease> readLock;

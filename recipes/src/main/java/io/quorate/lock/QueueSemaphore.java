@@ -19,7 +19,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
-/** A semaphore whose holders are the first tickets of a queue, as many as fit into the permits. */
+/**
+ * Implements {@link DistributedSemaphore} as a {@link WaitQueue} whose oldest entries hold it, as many as fit into the
+ * permits; see {@link SemaphoreRule}. This class adds reading and changing the number of permits, which is a separate
+ * entry.
+ */
 final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
     private static final String READ_FIRST = "read them before retrying";

@@ -22,7 +22,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The lease of a writer. It ends with its ownership, or when the ownership continues as that of a reader. */
+/**
+ * Implements the {@link WriteLease} of a read-write lock on the lease of the writer's queue entry ({@code ticket}). A
+ * downgrade marks that entry as shared, and returns {@code ticket} itself as the read lease; this lease then counts as
+ * released. Safe for use by many threads.
+ */
 final class QueueWriteLease extends ForwardingLease implements WriteLease {
 
     private final RecipeContext context;

@@ -5,7 +5,10 @@ import io.quorate.lease.GrantRule;
 import io.quorate.spi.QueueEntry;
 import java.util.List;
 
-/** Decides which tickets of a read-write lock block which others. */
+/**
+ * The grant rule of a read-write lock. Each reader and writer has a ticket (an entry) in one queue, whose label says
+ * which of the two it is. The rule decides from the tickets ahead whether a ticket holds the lock.
+ */
 final class ReadWriteRule implements GrantRule {
 
     /** The label of a reader's ticket. */

@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Grants a ticket if its permits and those of all tickets ahead fit into the semaphore.
+ * The grant rule of a semaphore. Each acquisition has a ticket (an entry) in the semaphore's queue, and its
+ * <i>weight</i> is the number of permits that it takes. A ticket is granted if its weight and that of all tickets ahead
+ * fit into the permits, which are stored in a separate entry, the queue's <i>setting</i>.
  *
  * <p>A ticket waits for the nearest tickets ahead that alone leave no room for it. Holders leave roughly in the order
  * in which they came, so these are the last to leave. The weight of a ticket is in its label, so that counting does not

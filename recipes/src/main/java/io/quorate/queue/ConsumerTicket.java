@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The ticket of this client among the consumers of a queue, and the tasks that it has taken with it. Confined to the
- * serial executor of the taker.
+ * This client's registration as a consumer of a task queue, and the tasks that it has taken under it. The registration
+ * is a ticket: an entry that ends with the session. If the ticket is lost, so are all these tasks. Confined to the
+ * serial executor of the {@link TaskTaker}.
  */
 final class ConsumerTicket {
 

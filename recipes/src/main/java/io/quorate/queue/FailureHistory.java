@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  * failures of working consumers count. If no consumer works, the suspicion ends after {@link #EVIDENCE_LIFETIME}. In
  * any case it ends after {@value StoredTask#MAX_DELIVERIES} deliveries.
  *
- * <p>Confined to the serial executor of the taker.
+ * <p>Part of the {@link TaskBoard} of a task queue's consumer, and confined to that consumer's serial executor.
  */
 final class FailureHistory {
 

@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A task that this client has taken. It is held as long as the client has its ticket among the consumers, and the task
- * is neither done nor returned.
+ * Implements {@link TaskLease} for a task that this client has taken. It is held as long as the task is neither done
+ * nor returned, and the client has its ticket: the session's entry among the consumers of the queue. Returning the task
+ * replaces its entry by the next version. Safe for use by many threads.
  */
 final class HeldTask extends ForwardingLease implements TaskLease {
 

@@ -10,7 +10,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Keeps a {@link TaskBoard} up to date while a consumer needs it. Confined to the serial executor of the taker. */
+/**
+ * Watches the tasks and consumers of a task queue, and applies the changes to the {@link TaskBoard}, this client's copy
+ * of them. The {@link TaskTaker} starts and stops the watch as its callers need it. Confined to the taker's serial
+ * executor.
+ */
 final class OpenTasks implements PersistentWatch.Listener {
 
     private static final Logger log = EscapingLogger.of(OpenTasks.class);

@@ -14,7 +14,11 @@ import io.quorate.spi.SessionState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A task queue whose tasks are entries. */
+/**
+ * Implements {@link TaskQueue}, and adds the blocking and the timeouts. Writes and listings go to the
+ * {@link TaskStore}. Requests for a task go to the client's only {@link TaskTaker} of this queue, which
+ * {@link TaskQueues} finds.
+ */
 final class StoredTaskQueue implements TaskQueue {
 
     private static final String LOOK_FIRST = "look at the queue's view() before you repeat it";

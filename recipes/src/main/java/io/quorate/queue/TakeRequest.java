@@ -6,7 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** One caller's request for a task. Confined to the serial executor of its taker, except for its result. */
+/**
+ * One pending call of {@code take} or {@code takeAsync} on a task queue. The {@link TaskTaker} serves such requests in
+ * order from its <i>board</i>, the local copy of the queue. Confined to the taker's serial executor, except for the
+ * result.
+ */
 final class TakeRequest {
 
     /** Says when a request ends without a task. */

@@ -3,7 +3,11 @@ package io.quorate.queue;
 import io.quorate.Key;
 import java.util.List;
 
-/** The keys of one task queue. The package comment shows their layout. */
+/**
+ * The keys of one task queue. {@code tasks/open} holds the waiting tasks and an entry for each consumer, and
+ * {@code tasks/taken} the tasks that are in progress or set aside. Each task also occupies one entry below
+ * {@code slots}, which limits their number, and one below {@code payloads} if its payload is large.
+ */
 final class TaskKeys {
 
     /** The longest path from the root to a key that has children. */

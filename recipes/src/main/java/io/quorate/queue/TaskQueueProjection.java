@@ -15,7 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Computes the tasks and consumers of a queue from its entries. */
+/**
+ * Computes the {@link TaskQueueSnapshot} of one task queue from the batches of a watch, for {@link TaskQueue#watchAll}.
+ * Each consumer has a ticket (an entry that ends with its session), and a task counts as taken while the ticket that it
+ * names exists.
+ */
 final class TaskQueueProjection implements Projection<TaskQueueSnapshot> {
 
     private final Map<Key, StoredTask> tasks = new HashMap<>();

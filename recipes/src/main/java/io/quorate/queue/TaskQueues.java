@@ -10,7 +10,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The state that all task queues of one client share. Safe for use by many threads. */
+/**
+ * The state that all task queues of one client share: the counter for task ids, and one {@link TaskTaker} for each
+ * queue from which the client takes tasks. Safe for use by many threads.
+ */
 final class TaskQueues {
 
     private final RecipeContext context;

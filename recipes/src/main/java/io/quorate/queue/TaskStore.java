@@ -41,7 +41,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Changes and reads the entries of one queue. Safe for use by many threads. */
+/**
+ * Reads and changes the backend entries of one task queue. Each task is one entry, and each change replaces that entry
+ * by one with the next version in its key. A task also occupies a numbered <i>slot</i> entry, which enforces the
+ * capacity. Safe for use by many threads.
+ */
 final class TaskStore {
 
     /**

@@ -38,10 +38,10 @@ import org.slf4j.Logger;
 /**
  * Takes tasks from one queue for all callers of one client. It closes itself when it has been idle for some seconds.
  *
- * <p>The client has one ticket among the consumers, which it keeps as long as it takes or holds tasks. It watches the
- * queue while a caller waits. If it is the only consumer and knows several tasks, it stops watching and takes them one
- * after another, so that each costs one request. That keeps the order: a consumer that joins takes the first of these
- * tasks, and this client then fails to take it and reads the queue again.
+ * <p>The client registers as a consumer with one ticket (an entry that ends with its session), which it keeps as long
+ * as it takes or holds tasks. It watches the queue while a caller waits. If it is the only consumer and knows several
+ * tasks, it stops watching and takes them one after another, so that each costs one request. That keeps the order: a
+ * consumer that joins takes the first of these tasks, and this client then fails to take it and reads the queue again.
  *
  * <p>Confined to its serial executor, except for {@link #start} and {@link #submit}.
  */

@@ -20,8 +20,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of one call with several steps. Cancelling the call cancels its commits, and prevents further ones. A
- * plain chain of futures would continue, because a stage does not cancel the stages before it.
+ * Wraps a session for the duration of one call with several steps. Cancelling the call cancels its commits, and
+ * prevents further ones. A plain chain of futures would continue, because a stage does not cancel the stages before it.
  *
  * <p>Safe for use by many threads.
  */

@@ -7,12 +7,14 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Computes the entries of a subtree. */
+/**
+ * Keeps a sorted copy of all entries of a watched subtree, see {@link Projection#entries()}. Used by one thread at a
+ * time.
+ */
 final class EntryProjection implements Projection<SortedMap<Key, Entry>> {
 
     private SortedMap<Key, Entry> latest = empty();
 
-    /** Creates a projection of a subtree without entries. */
     EntryProjection() {}
 
     @Override

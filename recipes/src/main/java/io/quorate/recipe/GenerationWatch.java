@@ -20,8 +20,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Reads the {@linkplain Generation generations} of a backend's session and of the namespaces above it, and reports when
- * one of them changes. Confined to the session's event loop, except for {@link #start}.
+ * Reads the {@link Generation} entries of a session's namespace and of the namespaces above it, and reports when one of
+ * them changes. A change means that a restore or a move of the data has begun or ended, so the client must give up the
+ * session. Confined to the session's event loop, except for {@link #start}.
  */
 @ForAuthors
 public final class GenerationWatch {

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Computes the states of all recipes of one kind, by their names. Leaves out a recipe whose state is the
- * {@linkplain Projection#empty() empty} one.
+ * Implements {@link Projection#byName}: splits the batches of one watch by recipe name, applies each part to that
+ * name's own projection, and maps the names to their states. Leaves out a recipe whose state is empty.
  *
  * @param <T> the state of one recipe; immutable
  */

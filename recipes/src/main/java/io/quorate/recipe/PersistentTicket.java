@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps one ticket in a queue: if the ticket is lost, because its session has expired or an operator deleted it,
- * another one replaces it.
+ * Keeps one ticket (an entry that ends with its session) in a queue, for recipes such as a group membership. If the
+ * ticket is lost, because its session has expired or an operator deleted it, another one replaces it.
  *
  * <p>Confined to an executor that runs its tasks one at a time, except for {@link #ticket()} and
  * {@link #lastFailure()}.

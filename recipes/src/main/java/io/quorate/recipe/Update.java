@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decision of one attempt of {@link #run}: what becomes of the entry, and what the caller receives. Immutable.
+ * A read-modify-write of one entry. {@link #run} repeats it until the compare-and-set succeeds. An instance is the
+ * decision of one attempt: what becomes of the entry, and what the caller receives. Immutable.
  *
  * @param <T> the result
  */

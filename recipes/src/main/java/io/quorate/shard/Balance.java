@@ -17,11 +17,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the next plan from the present members and the plan before. The same arguments always give the same plan.
+ * Computes the next {@link Plan}, the assignment of shards to members, from the present members and the previous plan.
+ * The same arguments always give the same plan.
  *
  * <p>Members get shards in proportion to their weights, and the fewest possible shards move. Shards without an owner
- * are assigned at once, and so are those that their member declines. The number of other moves is limited. If the
- * shards do not divide evenly, the remainder goes to the members that have the fewest shards of other services.
+ * are assigned at once, and so are those that their member declines because they fail there. The number of other moves
+ * is limited. If the shards do not divide evenly, the remainder goes to the members that have the fewest shards of
+ * other services.
  */
 final class Balance {
 

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which member should own which shard.
+ * The assignment of a service's shards to its members (instances), stored as one entry that all members watch. It only
+ * says which member should compete for a shard; an election for each shard decides the ownership.
  *
  * @param shards the number of shards
  * @param slots the members that the plan knows, each with its shards. No shard is in two slots; some may be in none.
@@ -34,7 +35,7 @@ record Plan(int shards, List<Slot> slots) {
      * @param returnGrace how long its shards are reserved; once it is absent, the remaining time, see
      *     {@link Reservations}
      * @param owned the numbers of its shards, in ascending order
-     * @param restarts how often in a row it has passed to a process that seemed to crash again
+     * @param restarts how often in a row the slot was inherited by a restarted process that seemed to crash again
      */
     record Slot(String name, long member, Duration returnGrace, List<Integer> owned, int restarts) {
 

@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Competes for the shards that the plan gives this instance, and hands over those that the plan gives to others.
+ * Implements {@link ShardOwner}. It joins the members of the service and watches the stored {@link Plan}, which assigns
+ * the shards to them. It runs an election ({@link ServedShard}) for each shard that the plan gives this instance, and
+ * hands over those that the plan gives to others.
  *
  * <p>Only the serial executor writes the fields.
  */
@@ -110,7 +112,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
                 failures.declined());
     }
 
-    /** Writes the note of this member if it has changed. */
+    /** Publishes this member's weight and declined shards in its entry, if they have changed. */
     private void announce() {
         membership.update(note());
     }

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Replaces the plan when it no longer fits the members. Every member does so: the one that joined first at once, and
- * the others after a pause, in case it does not. If two of them commit a plan at the same time, one fails and plans
- * again.
+ * Writes a new {@link Plan}, the assignment of shards to instances, when the stored one no longer fits the members of
+ * the service. Every member runs a planner: the one that joined first at once, and the others after a pause, in case it
+ * does not. If two of them commit a plan at the same time, one fails and plans again.
  *
  * <p>Confined to the serial executor of the owner.
  */

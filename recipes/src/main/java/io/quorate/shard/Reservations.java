@@ -15,7 +15,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts down the return graces of the members that a plan lists, but that are absent.
+ * Counts down how long the shards of an absent member stay reserved for its return (its <i>return grace</i>). Each
+ * member of a sharded service runs a {@link Planner}, which asks this class before it gives such shards to others.
  *
  * <p>The countdown must survive the planners, and their wall clocks may disagree. So the plan stores the remaining
  * time. Each member counts down from the values that it reads, on its own ticker, and keeps the earliest end. A value

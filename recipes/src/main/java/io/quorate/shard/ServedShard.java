@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard that this instance competes for, from the plan that gives it the shard to the end of the hand-over. Reports
- * the failures of its tasks and claims.
+ * One shard that the plan has assigned to this instance. It runs the shard's leader election, with the user's task as
+ * the leader's work, until the shard is handed over. It reports failures of the task and of the election to
+ * {@link ShardFailures}.
  *
  * <p>Confined to the serial executor of the owner, except for {@link #owned()} and {@link #isOnTaskThread()}.
  */

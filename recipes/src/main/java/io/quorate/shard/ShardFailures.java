@@ -18,7 +18,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Tracks the shards that fail on this instance, and decides which of them it declines.
+ * Tracks the shards whose tasks fail on this instance, and decides which of them it <i>declines</i>: it announces them
+ * to the other instances, so that the next plan assigns them elsewhere.
  *
  * <p>The instance declines a shard after {@value #MAX_FAILURES} failures in a row. After a pause it accepts all shards
  * again, on probation: the first failure then begins a pause that is twice as long.

@@ -4,7 +4,10 @@ import io.quorate.Key;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
 
-/** The keys of a service with shards. */
+/**
+ * The keys of a sharded service: {@code plan} holds the assignment of shards to instances, {@code members} is the queue
+ * of the instances that take part, and {@code owners/N} is the election queue of shard N.
+ */
 final class ShardKeys {
 
     private static final String OWNERS = "owners";
@@ -17,7 +20,6 @@ final class ShardKeys {
     private final Key members;
     private final Key owners;
 
-    /** Creates the keys below a root. */
     ShardKeys(Key root) {
         this.root = root;
         this.plan = root.child("plan");

@@ -12,8 +12,9 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The plans of all services in which one client takes part. A planner uses them to prefer the instances that have few
- * shards of other services. They are only a hint, and may be out of date. Thread-safe.
+ * Remembers how many shards each instance has in all the sharded services in which this client takes part. The
+ * {@link Planner} of one service uses the numbers to prefer instances that have few shards of other services. They are
+ * only a hint, and may be out of date. Safe for use by many threads.
  */
 final class ShardLoads {
 

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Computes which instance owns which shard. */
+/**
+ * Computes the {@link ShardMap} of one service, which says which instance owns which shard, from the batches of a
+ * watch. Used by one thread at a time.
+ */
 final class ShardMapProjection implements Projection<ShardMap> {
 
     private final ShardView view;

@@ -11,7 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance that takes part, as its ticket describes it.
+ * An instance that takes part in a sharded service. Each instance publishes these fields as the value (the <i>note</i>)
+ * of its ticket, an entry in the queue of members that ends with its session.
  *
  * @param joined the revision at which it joined, which identifies it
  * @param session its session

@@ -91,8 +91,7 @@ public interface ShardOwner extends CompetingRecipe {
     }
 
     /**
-     * Returns the shards that this instance owns at this moment, by a proof that {@link Shard#isHeld()} describes, in
-     * ascending order.
+     * Returns the shards for which {@link Shard#isHeld()} is true on this instance at this moment, in ascending order.
      */
     List<Shard> shards();
 
@@ -153,7 +152,7 @@ public interface ShardOwner extends CompetingRecipe {
         /**
          * Sets the task that serves one shard, on a thread of its own.
          *
-         * <p>The thread is interrupted when the shard is to be handed over, or before its proof ends.
+         * <p>The thread is interrupted when the shard is to be handed over, or before its lease expires.
          * {@link Shard#shouldStop()} says the same. The next owner waits for the end of the task, but not longer than
          * the {@linkplain #closeTimeout close timeout}.
          */

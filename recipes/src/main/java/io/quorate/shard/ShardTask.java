@@ -8,7 +8,10 @@ import io.quorate.lease.LeaseTask;
 import io.quorate.recipe.Failures;
 import java.util.function.Function;
 
-/** The user's task, blocking or asynchronous, as the task of the election of a shard. */
+/**
+ * Adapts the user's task, blocking or asynchronous, to the leader election that decides who owns one shard. The adapter
+ * reports the start and the end of each run to the {@link ServedShard}.
+ */
 interface ShardTask {
 
     /**

@@ -7,7 +7,10 @@ import io.quorate.leader.Leadership;
 import io.quorate.lease.LeaseTask;
 import java.util.concurrent.CompletableFuture;
 
-/** The term of an owner, as the task of its shard sees it. */
+/**
+ * The {@link Shard} that the user's task receives. It forwards to the leadership ({@code term}) that this instance
+ * holds in the shard's election, adds the shard's number, and reports when the task steps down of its own accord.
+ */
 final class ShardTerm extends ForwardingLeadership implements Shard {
 
     private final int index;

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The stored state of a service with shards, kept up to date by the batches of a watch. Used by one thread at a time.
+ * A local copy of the stored state of a sharded service: the plan that assigns the shards, the members, and the owner
+ * of each shard. The batches of a watch keep it up to date. Used by one thread at a time.
  */
 final class ShardView {
 

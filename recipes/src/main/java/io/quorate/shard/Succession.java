@@ -9,7 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which members have a slot in the next plan, and which of them inherit the slot of a predecessor.
+ * Matches the present members of a sharded service to the slots of the previous {@link Plan}, as the first step of
+ * {@link Balance}. A slot holds the shards of one member. A restarted member inherits the slot of its predecessor with
+ * the same owner name.
  *
  * <p>A process that restarts often joins before its old session has ended. So a new member gets no slot while an
  * earlier one with its name has not acknowledged it. If that one is alive, it does so at once, and both get shards.

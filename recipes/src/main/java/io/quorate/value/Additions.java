@@ -25,7 +25,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds to a number, with one commit at a time. The additions that arrive during a commit are merged into the next one.
+ * Carries out one client's additions to a {@link DistributedAtomicLong}, with one commit at a time. The additions that
+ * arrive during a commit are merged into the next one.
  *
  * <p>Each round begins with the number that the last commit has left, or reads it first, and commits the sum on
  * condition that the number has not changed since. An addition whose commit certainly did not happen takes part in the

@@ -16,7 +16,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands out the ids of reserved blocks, and reserves the next blocks meanwhile.
+ * Implements {@link IdGenerator}. It hands out ids from blocks that {@link IdBlocks} has reserved in the backend, and
+ * reserves the next blocks meanwhile. Safe for use by many threads.
  *
  * <p>It keeps one block ahead at first. Each time that callers had to wait for a block, it keeps twice as many.
  */

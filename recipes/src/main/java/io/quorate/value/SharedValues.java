@@ -6,8 +6,8 @@ import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
 
 /**
- * The values of one client. While a number or a generator is in use, all callers get the same object, so that additions
- * are merged and reserved ids are not wasted.
+ * Creates the atomic values, atomic longs and id generators of one client. While a long or a generator is in use, all
+ * callers get the same object, so that additions are merged and reserved ids are not wasted.
  */
 final class SharedValues {
 

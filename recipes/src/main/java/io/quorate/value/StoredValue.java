@@ -25,7 +25,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A value that is one entry of the backend. */
+/**
+ * Implements {@link AtomicValue} as one entry of the backend, which each change replaces by a compare-and-set on its
+ * revision. It caches nothing. Safe for use by many threads.
+ */
 class StoredValue<T> implements AtomicValue<T> {
 
     private static final String READ_FIRST = "read it before you repeat the change";
@@ -147,8 +150,7 @@ class StoredValue<T> implements AtomicValue<T> {
                         .exceptionallyCompose(Failures.ifOutdated(() -> CompletableFuture.completedFuture(false))));
     }
 
-    // Not RecipeContext.update: the function runs on the caller's thread, and a timeout must say whether a commit was
-    // under way.
+    // Not Update.run: the function runs on the caller's thread, and a timeout must say whether a commit was under way.
     @Override
     public T updateAndGet(UnaryOperator<T> update) throws InterruptedException {
         requireNonNull(update, "update");

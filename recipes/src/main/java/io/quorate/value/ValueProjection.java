@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
 
-/** Computes the state of one value. */
+/**
+ * Computes the state that a watcher of an {@link AtomicValue} shows, from the batches of a watch on the value's entry.
+ * The function {@code state} wraps the entry, or supplies the initial value if there is none.
+ */
 final class ValueProjection<T> implements Projection<Versioned<T>> {
 
     private final Projection<SortedMap<Key, Entry>> entries = Projection.entries();

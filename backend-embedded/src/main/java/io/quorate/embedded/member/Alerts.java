@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * <p>Each alert is derived from its cause, so that it ends with it. Damaged files are the exception: an operator should
  * inspect them, so that this alert lasts as long as the member runs.
  *
- * @param exclusion why the last leader has not let the member follow
+ * @param exclusion why the last leader has refused this member as a follower
  * @param snapshot why the member cannot receive a snapshot
  */
 public record Alerts(

@@ -9,8 +9,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Compares the digests that all members have of their state, at every index that is a multiple of {@value #INTERVAL}.
- * The leader does so.
+ * Detects members whose state has diverged. Each member reports a digest of its state at every log index that is a
+ * multiple of {@value #INTERVAL}, and the leader compares the digests here.
  *
  * <p>Members that have applied the same records have the same digest, or one of them is wrong and must stop. The digest
  * of a quorum of voters is right, whether the leader is part of it or not; members that do not vote decide nothing. If

@@ -19,11 +19,11 @@ import org.slf4j.Logger;
  * Protects the ensemble from a member whose disk is nearly full, full, stalls or is too slow.
  *
  * <p>A follower with little space reports that to its leader at each tick. If a quorum of the members that follow the
- * leader has room, writes continue, and the leader allows the others to stand aside. They keep serving their sessions,
- * which may have no other member, until their reserve is exhausted. Then they leave, and return when they have room or
- * are needed. A leader with little space hands over to a follower with room. If no quorum has room, all stay, and the
- * leader announces that writes which need space are refused. Reads and deletions continue, and {@link Retention} turns
- * the deletions into free space.
+ * leader has room, writes continue, and the leader allows the others to <i>stand aside</i>, that is, to leave the
+ * ensemble for a while. They keep serving their sessions, which may have no other member, until their reserve of disk
+ * space is exhausted. Then they leave, and return when they have room or are needed. A leader with little space hands
+ * over to a follower with room. If no quorum has room, all stay, and the leader announces that writes which need space
+ * are refused. Reads and deletions continue, and {@link Retention} turns the deletions into free space.
  *
  * <p>Each announcement holds for a few ticks and is repeated, so that writes resume soon after an operator has freed
  * space. A member whose disk is full or stalls closes its connections, because it can acknowledge nothing. Its

@@ -5,7 +5,7 @@ import io.quorate.embedded.log.disk.FileSizes;
 /**
  * How long a member's disk took to make records durable, since the member started.
  *
- * @param forces how often it made records durable, one or many at a time
+ * @param forces the number of fsyncs, each for one or many records
  * @param slowForces how often that took too long
  * @param lastNanos how long it took the last time
  * @param longestNanos how long it took at most

@@ -27,11 +27,11 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Opens the directory of a member at its start, and reads its snapshot and log.
+ * Opens the data directory of a member at its start, and reads its snapshot and log, for {@link DurableStore}.
  *
- * <p>It also keeps the notes outside the log up to date, which must survive damage to the log: whether the member has
- * taken part in a cluster, whether the members have changed, and whether it is the only voter. Confined to the
- * storage's thread.
+ * <p>It also keeps the marker files (<i>notes</i>) outside the log up to date, which must survive damage to the log:
+ * whether the member has taken part in a cluster, whether the members have changed, and whether it is the only voter.
+ * Confined to the storage's thread.
  */
 class DurableRecovery {
 

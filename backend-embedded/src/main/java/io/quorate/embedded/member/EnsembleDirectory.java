@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of an ensemble whose members live in one process. It says which ensemble this is, and which members
- * have taken part in it.
+ * The top data directory of an ensemble in one process, or of one member in a process of its own. Its small files say
+ * which ensemble this is, and which members have taken part in it. Each member's log is in a subdirectory.
  *
  * <p>The file {@code ensemble} has one line: a format version, the cluster id, and the number of members. A member that
  * may have acknowledged something has left a file {@code started-N}: if its own directory is empty nevertheless, its

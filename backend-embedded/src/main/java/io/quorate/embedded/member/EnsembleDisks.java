@@ -4,10 +4,13 @@ import io.quorate.embedded.log.LogLimits;
 import io.quorate.embedded.log.disk.Disk;
 import java.io.IOException;
 
-/** The directories of an ensemble: one of its own, and one for each member. Thread-safe. */
+/**
+ * Opens the data directories of an ensemble: a top one, and one for each member. Production uses the file system, and
+ * simulations use disks in memory. Thread-safe.
+ */
 public interface EnsembleDisks {
 
-    /** Returns the directory that says whose the others are. */
+    /** Returns the top directory, whose files identify the ensemble. */
     Disk ensemble() throws IOException;
 
     /** Returns the directory of a member. */

@@ -35,10 +35,7 @@ public final class EnsembleLoop implements Runnable, Driving {
     /** How often a helper looks for more work before it leaves the rest to the loop's thread. */
     private static final int HELPING_ROUNDS = 64;
 
-    /**
-     * How often the thread, or a helper that must not stay away for long, looks for more work before it looks at the
-     * time.
-     */
+    /** How many rounds of work the loop's thread, or a helper with other duties, does before it checks the clock. */
     private static final int ROUNDS_PER_LOOK = 4;
 
     /** How long the thread leaves background work to helpers. */

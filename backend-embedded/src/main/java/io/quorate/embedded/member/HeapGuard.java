@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 
 /**
- * Keeps the state within what the smallest heap of all members can hold.
+ * Keeps the replicated state small enough for the member with the smallest heap. Each {@link Member} has one guard.
  *
  * <p>Each follower reports its limit to the leader together with the room on its disk. The leader refuses writes that
  * would exceed the smallest limit, and reports that limit to all, so that each member can warn before writes are

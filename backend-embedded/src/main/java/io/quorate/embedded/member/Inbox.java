@@ -4,8 +4,9 @@ import io.quorate.embedded.zab.Event;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Tasks for the member's thread in their order, mostly the results of storage operations. Any thread adds tasks; the
- * member's thread runs them.
+ * Passes tasks from other threads to the thread that runs a {@link Member}, in order. Most are results of storage
+ * operations, which this class receives as the listener of the store. Any thread adds tasks, and the member runs them
+ * in each step.
  */
 final class Inbox implements MemberStore.Listener {
 

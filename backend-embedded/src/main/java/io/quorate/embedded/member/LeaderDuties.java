@@ -24,8 +24,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does the work of a member that leads an epoch: validates and proposes requests, confirms rounds, and ends silent
- * sessions. The member discards it when the leadership ends.
+ * Does the leader's work above the ZAB protocol: validates the requests of all members and proposes them as
+ * transactions, answers reads, and ends silent sessions. {@link Serving} creates it for one epoch. Confined to the
+ * member's thread.
+ *
+ * <p>A <i>round</i> is a heartbeat that a quorum acknowledges. It proves that this member still leads, which
+ * linearizable reads and session renewals need. A <i>control</i> is a request without an operation number, such as
+ * opening a session. A <i>port</i> is a member's listener for plain ZooKeeper clients.
  */
 final class LeaderDuties {
 
@@ -167,7 +172,9 @@ final class LeaderDuties {
         }
     }
 
-    /** Queues an operation. If too much waits it fails in its turn, and its content is dropped now. */
+    /**
+     * Queues an operation. If too much waits, it queues a refusal instead, which keeps the order and drops the content.
+     */
     void submit(long connection, Request.Operation operation) {
         if (draining) {
             return;

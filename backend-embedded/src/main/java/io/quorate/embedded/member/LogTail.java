@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The end of a log, in memory: the consecutive records after a <em>base</em>. Older records are dropped by moving the
- * base. Not thread-safe.
+ * The end of a replicated log, in memory: the consecutive records after a position, the <em>base</em>. Moving the base
+ * drops older records. {@link Replica} keeps the unapplied records in one, and {@link MemoryDisk} its whole log. Not
+ * thread-safe.
  */
 final class LogTail {
 

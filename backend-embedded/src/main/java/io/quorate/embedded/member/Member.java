@@ -17,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One incarnation of a member of an ensemble: from the recovery of its storage until it stops, is killed or halts.
+ * One server of an ensemble, for one run: from the recovery of its storage until it stops, is killed or halts. It
+ * connects the ZAB protocol, the storage, the replicated state and the sessions that it serves.
  *
- * <p>Confined to the member's thread. That thread calls {@link #runOnce} as long as it returns true, and again after
- * each wake-up. It also calls {@link #tick} once per tick of the protocol. The package comment shows the loop.
+ * <p>It has no thread of its own. <i>The member's thread</i> is whichever thread runs the ensemble's loop at the
+ * moment. That thread calls {@link #runOnce} as long as it returns true, and again after each wake-up. It also calls
+ * {@link #tick} once per tick of the protocol. The package comment shows the loop.
  */
 public final class Member {
 

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.ILoggerFactory;
 
 /**
- * The configuration and the environment of a member.
+ * The configuration of a {@link Member}, and the clocks and loggers that it uses.
  *
  * @param zab the ensemble and the times of the protocol
  * @param limits what the state may grow to

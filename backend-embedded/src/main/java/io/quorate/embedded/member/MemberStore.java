@@ -12,7 +12,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The storage of one incarnation of a member, for the data that must outlast it.
+ * Stores the log, the snapshots and the promised epoch of a member, on a disk or in memory. The member opens it at its
+ * start and closes it at its end.
+ *
+ * <p>A {@code generation} identifies the protocol's present role. The completion repeats it, so that the protocol can
+ * ignore completions from an earlier role.
  *
  * <p>Operations take effect in the order of the calls; no call blocks. One that finds no room waits for some, and those
  * behind it wait with it. None is ever dropped unless the storage fails, which it reports once, or is closed while it
@@ -23,7 +27,7 @@ public interface MemberStore {
     /**
      * The data that a member starts with.
      *
-     * @param state the outline
+     * @param state the promised epoch and a summary of the log
      * @param machine the state that the snapshot holds, an empty one if there is none
      * @param records all records after the snapshot
      * @param damage which files were found damaged and set aside; an operator should inspect them, also after the
@@ -35,7 +39,7 @@ public interface MemberStore {
      * A snapshot that another member has sent.
      *
      * @param digest the digest of the state that it holds
-     * @param roster which disks count at that point
+     * @param roster the members and their admitted disks at that point
      */
     record Received(LogPoint point, long digest, Roster roster, List<byte[]> content) {}
 
@@ -77,10 +81,10 @@ public interface MemberStore {
     /** Appends records and makes them durable. */
     void append(long generation, List<LogRecord> records);
 
-    /** Removes the records behind an index. */
+    /** Removes the records after an index. */
     void truncate(long generation, long lastIndex);
 
-    /** Makes a promise durable. */
+    /** Durably stores the newest epoch that the member has accepted. */
     void persistPromise(long generation, EpochPromise promise);
 
     /** Replaces everything by a received snapshot. */

@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk in memory, which survives its member but not the process. Each operation completes at once. Confined to the
- * member's thread.
+ * The {@link MemberStore} of a member without a data directory. It keeps the log and the snapshots in memory, so they
+ * survive a restart of the member but not of the process. Each operation completes at once. Confined to the member's
+ * thread.
  */
 final class MemoryDisk implements MemberStore {
 

@@ -11,8 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the protocol needs to know of a member's storage, without the records: the promised epoch, the last snapshot,
- * where the log and each of its epochs begin, where it ends, and who the members are.
+ * Summarizes a member's storage without the records: the promised epoch, the last snapshot, where the log and each of
+ * its epochs begin, where it ends, and the roster of members. A {@link MemberStore} keeps it, and reports it to the ZAB
+ * protocol at the start and after each change of role.
  *
  * <p>The store updates it only after an operation that a power cut cannot undo. Confined to the store's thread.
  */

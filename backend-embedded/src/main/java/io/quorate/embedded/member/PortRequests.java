@@ -10,10 +10,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of ZooKeeper clients that wait for the leader. They do not take the room of the members' own clients.
+ * The leader's queue for requests that came through a ZooKeeper port, the listener for plain ZooKeeper clients. It has
+ * its own limit, so that these clients cannot crowd out Quorate's own sessions.
  *
- * <p>The sessions take turns, so that a session with many expensive requests delays another one by a single request.
- * The requests of one session keep their order. Confined to the member's thread.
+ * <p>The sessions are served round-robin, so that a session with many expensive requests delays another one by a single
+ * request. The requests of one session keep their order. Confined to the member's thread.
  *
  * @param <R> a request with its origin
  */

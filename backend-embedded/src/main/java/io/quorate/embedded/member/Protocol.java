@@ -21,8 +21,9 @@ import java.util.Set;
 import org.slf4j.Logger;
 
 /**
- * Runs the protocol core of a member: collects its events, lets it handle them in steps, and carries out what a step
- * asks for, such as sending, storing and applying.
+ * Connects the ZAB state machine ({@link ZabPeer}), which does no I/O, to the rest of a {@link Member}. It collects
+ * events and passes them to the peer in steps. As the peer's {@link Effects}, it then sends messages, writes to the
+ * store and applies committed records. Confined to the member's thread.
  */
 final class Protocol implements Effects, Transfers.Host {
 

@@ -3,7 +3,8 @@ package io.quorate.embedded.member;
 import java.time.Duration;
 
 /**
- * How long a leader waits before it removes the nodes that end by themselves.
+ * How long the leader waits before it deletes ZooKeeper's container nodes that are empty, and TTL nodes that have
+ * expired.
  *
  * @param container the minimum time that an empty container stays; the leader removes it within twice this time
  * @param ttl the time that a node stays after its time to live has passed

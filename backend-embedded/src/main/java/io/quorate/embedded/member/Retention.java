@@ -6,7 +6,7 @@ import io.quorate.embedded.zab.LogPoint;
 import java.util.function.Consumer;
 
 /**
- * Decides which old files a {@link DurableStore} keeps.
+ * Decides which old snapshots and log segments a {@link DurableStore} keeps.
  *
  * <p>With enough space, it keeps several snapshots and the log since the oldest one. If the space is tight, it keeps
  * the newest verified snapshot and the log after it, and asks for an early snapshot to replace that log. So a member's
@@ -43,7 +43,7 @@ final class Retention {
     /**
      * Frees space if the last measurement requires that.
      *
-     * @param protocol learns that the log begins at the newest snapshot from now on
+     * @param protocol is notified if the log now begins at the newest snapshot
      */
     void review(MemberStorage storage, Outline outline, Consumer<Event> protocol) {
         boolean isTight = storage.isTight();

@@ -25,7 +25,12 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves sessions while the member is in the broadcast phase of an epoch, and all members while it leads.
+ * Connects a member's sessions to the leader. It forwards their requests, and notifies them and their watches when
+ * transactions are applied. On the leader, it passes the requests of all members to {@link LeaderDuties}. It serves
+ * only during the broadcast phase of an epoch.
+ *
+ * <p>A <i>round</i> is a heartbeat by which a quorum confirms that the leader still leads. Linearizable reads and
+ * session renewals wait for one.
  *
  * <p>The requests of a member reach the leader in their order, over one connection or, at the leader itself, by calls.
  * When the epoch ends, so does everything that depends on it: requests are not answered any more, and the sessions

@@ -7,7 +7,8 @@ import java.util.PriorityQueue;
 import java.util.function.LongConsumer;
 
 /**
- * Finds the sessions that an established leader has not heard of for their timeout.
+ * Finds the sessions that have been silent for their timeout, so that the leader can end them. {@link LeaderDuties}
+ * reports each sign of life, such as a renewal or a write, and calls {@link #look} at each tick.
  *
  * <p>A leader that was paused, by a garbage collection for example, cannot know whether a client was silent meanwhile.
  * A pause therefore counts as silence for a short time only, whatever its length. It still counts, so that a leader
@@ -55,7 +56,7 @@ final class SessionExpiry {
         this.lastLook = nowNanos;
     }
 
-    /** A session has been opened, or a new leader begins to listen. */
+    /** Begins to track a session that was just opened, or that a new leader has found in the state. */
     void opened(long session, long timeoutNanos, long nowNanos) {
         closed(session);
         Heard heard = new Heard(session, timeoutNanos, listeningTime(nowNanos));
@@ -68,7 +69,7 @@ final class SessionExpiry {
         sessions.remove(session);
     }
 
-    /** The end of a session is being proposed. */
+    /** Marks a session whose end is being proposed. */
     void expiring(long session) {
         Heard heard = sessions.get(session);
         if (heard != null) {
@@ -79,7 +80,7 @@ final class SessionExpiry {
     /**
      * Whether a session has ended, or its end is being proposed: a sign of life comes too late then.
      *
-     * @param applied all sessions opened up to this index have been named
+     * @param applied the index up to which all opened sessions were passed to {@link #opened}
      */
     boolean isGone(long session, long applied) {
         Heard heard = sessions.get(session);

@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a snapshot as the storage keeps it: the chunks that the state was written in, each behind its length.
- * A chunk holds whole records of the state, so that it must come back as it was.
+ * Reads and writes the content of a snapshot file: a sequence of chunks, each preceded by its length. A chunk holds
+ * whole records of the state, so a reader must get the same chunks that were written.
  */
 final class SnapshotChunks {
 
-    /** Longer than what is asked for as a chunk and the longest record of the state together. */
+    /** More than the requested size of a chunk plus the longest record of the state. */
     private static final int MAX_BYTES = 16 << 20;
 
     private SnapshotChunks() {}

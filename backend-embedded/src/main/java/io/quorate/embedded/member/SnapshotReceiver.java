@@ -12,11 +12,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Collects the chunks of a snapshot until the protocol asks for them, and limits the heap that a synchronization takes.
+ * Collects the chunks of a snapshot that the leader sends to this member because it lags too far, until the protocol
+ * installs it. It also limits the heap for the snapshot, and for the messages that wait while the store replaces the
+ * log.
  *
  * <p>Only the member's leader may send a snapshot, so there is at most one. If it is too large for the heap, the member
- * stands aside for a while and tries again, because deletions on the other members make the snapshot smaller. Confined
- * to the member's thread.
+ * leaves the ensemble for a while and then tries again, because deletions on the other members make the snapshot
+ * smaller. Confined to the member's thread.
  */
 final class SnapshotReceiver {
 

@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a member takes a snapshot of its own state, and writes it in small pieces while the state changes. The
- * pieces go to the store in parts, so a member with a disk holds one part, and the nodes that change while the store
- * writes it. Confined to the member's thread.
+ * Decides when a member takes a snapshot of its own state, and serializes it in small pieces between other work. The
+ * pieces go to the store in parts of 2 MiB. A member with a disk therefore needs heap only for one part, and for the
+ * nodes that change while the store writes it. Confined to the member's thread.
  */
 final class Snapshots {
 

@@ -7,7 +7,11 @@ import java.util.List;
 import org.slf4j.Logger;
 
 /**
- * The threads of a durable store: the storage's own, and one that writes a part of a snapshot or reads a snapshot back.
+ * Runs the {@link DurableStore} of a member on real threads. The storage thread performs the store's tasks in a loop. A
+ * short-lived thread is started for each piece of slow work, such as writing a part of a snapshot or verifying one.
+ *
+ * <p>After reporting an fsync, an idle storage thread runs the member's loop for a moment (it <i>helps</i>), which
+ * saves waking another thread.
  */
 final class StorageThreads implements DurableStore.Runner {
 

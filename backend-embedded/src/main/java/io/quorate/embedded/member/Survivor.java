@@ -36,8 +36,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * The directory of a stopped member, or of an ensemble in one process, from which a new cluster begins. It is locked
- * while this object is open. Not thread-safe.
+ * Carries out {@code quorate recover} after the loss of a quorum: turns the data directory of one surviving, stopped
+ * member (or of an ensemble in one process) into the start of a new cluster. The directory is locked while this object
+ * is open. Not thread-safe.
  *
  * <p>The member installs its own state at a much larger index, like a snapshot from a leader. It is the only voter, and
  * the former voters may join with empty directories.

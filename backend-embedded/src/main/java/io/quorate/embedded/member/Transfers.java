@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Sends snapshots and histories from the leader's store to members that lag. Later messages wait in {@link Links}.
+ * Sends snapshots and ranges of the log (<i>histories</i>) from the leader's store to members that lag. Later messages
+ * wait in {@link Links}.
  *
  * <p>The store reads one part at a time, so appends wait for one part only. All receivers share
  * {@link HeapBudget#transferBytes}: the next part is read only when the connections have written enough of the earlier

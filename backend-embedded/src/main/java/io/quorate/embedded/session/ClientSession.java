@@ -43,8 +43,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The caller's side of a session whose members run in this process. Calls check their arguments and hand a command over
- * to the loop, in the order of the calls; the {@link SessionCore} carries it out.
+ * Implements {@link Session} on the members of this process. Any thread may call it. Each call checks its arguments and
+ * submits a command to the ensemble's loop, which runs all members and sessions. There the {@link SessionCore} carries
+ * out the commands in the order of the calls.
  */
 public final class ClientSession implements Session {
 

@@ -31,7 +31,7 @@ final class ClientWatch implements Watch {
     private final WatchListener listener;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** Whether a holder needs this watch to notice an eviction. Other watches must not use up its room. */
+    /** Whether a lock holder needs this watch to notice an eviction. Such watches have a quota of their own. */
     private final boolean isEssential;
 
     ClientWatch(ClientSession session, Key key, Place place, WatchListener listener) {

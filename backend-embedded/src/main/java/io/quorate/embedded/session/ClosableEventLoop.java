@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * The event loop of one session, as the front end drives it. The implementation decides which threads run the tasks.
+ * The event loop of one embedded session, with the methods by which the backend offers it tasks and ends it. The
+ * implementation decides which threads run the tasks.
  *
  * <p>An implementation does nothing on its own before the first task or timer, and holds nothing once it has ended.
  * Thread-safe.

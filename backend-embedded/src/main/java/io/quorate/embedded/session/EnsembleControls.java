@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Controls that tests have over an ensemble, and users do not. Thread-safe, unless a method says otherwise. */
+/**
+ * The controls that the test kit has over an ensemble, such as pausing a member. <i>The loop</i> is the ensemble's
+ * loop, which runs all members and sessions of the process. Thread-safe, unless a method says otherwise.
+ */
 public interface EnsembleControls {
 
     /** Runs a task on the loop, and returns its result. */

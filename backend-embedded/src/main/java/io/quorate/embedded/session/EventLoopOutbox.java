@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The results, watch batches and changes of state that the ensemble's loop passes to one session's event loop, in their
- * order.
+ * Batches the results, watch events and state changes that the ensemble's loop (which runs the members) passes to one
+ * session's event loop (which runs the user's callbacks). It keeps their order.
  *
  * <p>The outbox passes them on when there are many, or at the next round of the ensemble's loop. Otherwise a thread
  * that is faster than the ensemble would be woken for each of thousands of results. Confined to the ensemble's loop.

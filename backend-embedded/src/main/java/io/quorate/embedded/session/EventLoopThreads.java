@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The threads that the event loops of one process share.
+ * The thread pool that runs the event loops of all embedded sessions in one process.
  *
  * <p>An event loop has no thread of its own: a few threads run the tasks of those event loops that have some. A task
  * must not block, but one that does holds up its own event loop only: if an event loop has waited for a thread from one

@@ -81,8 +81,8 @@ public final class FrontEnd {
     }
 
     /**
-     * Returns the time at which the present round of the loop began, in nanoseconds: to look at the clock takes as long
-     * as many a task.
+     * Returns the time at which the present round of the loop began, in nanoseconds. It saves a reading of the clock
+     * for each task.
      */
     public long roundNanos() {
         return roundNanos;

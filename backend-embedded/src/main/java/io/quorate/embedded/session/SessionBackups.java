@@ -17,7 +17,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Exports the nodes of a session's namespace, and sets the access lists that ZooKeeper clients must obey. */
+/**
+ * Implements {@link BackupSupport} for an embedded session: exports the nodes of its namespace, and sets the access
+ * lists that ZooKeeper clients must obey. Calls run on the ensemble's loop, and their futures complete on the session's
+ * event loop.
+ */
 record SessionBackups(ClientSession session) implements BackupSupport {
 
     /** A request is lost with the epoch in which it was sent. */

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a session: connects it to one member after another, renews it, and ends it. Confined to the ensemble's loop.
- * States and results are published on the event loop.
+ * The part of a {@link ClientSession} that runs the session: connects it to one member after another, renews it, and
+ * ends it. Confined to the ensemble's loop. States and results are published on the event loop.
  *
  * <p>When the user closes a session, the operations in flight end first, then CLOSED is published, and only then are
  * the members asked to remove what the session owns. Each of the two waits for the members has a connection timeout.
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionCore {
 
-    /** How long a session that has given a connection up waits before it connects again. */
+    /** How long a session waits before it connects again, after it has dropped a connection. */
     private static final Duration LOST_LINK_DELAY = Duration.ofMillis(100);
 
     private final ClientSession session;
@@ -145,7 +145,7 @@ final class SessionCore {
 
     // ---- operations and watches
 
-    /** Sends what may be sent; a close is the last. */
+    /** Sends the waiting operations that may be sent. Once a closing session has none left, it begins the close. */
     void pump() {
         link.pump();
         if (closing && !closedPublished && !ended && link.isEmpty()) {

@@ -212,7 +212,7 @@ final class SessionLink implements Serving.Client {
         return waiting.isEmpty() && sent.isEmpty() && captured.isEmpty();
     }
 
-    /** Sends what may be sent. */
+    /** Sends the waiting operations in order, as far as the window and earlier reads allow. */
     void pump() {
         for (Serving to = serving(); to != null && hasWindow(to) && !waiting.isEmpty(); to = serving()) {
             SessionOperation<?> next = waiting.element();
@@ -265,7 +265,8 @@ final class SessionLink implements Serving.Client {
     }
 
     private void send(SessionOperation<?> operation, Serving to) {
-        // The time of the round is a little early, as a proof needs it, and is read once for many operations.
+        // The round began before the sending, which is safe for the session's deadline, and saves a reading of the
+        // clock.
         operation.begin(frontEnd.roundNanos());
         bytesInFlight += operation.bytes;
         sent.add(operation);

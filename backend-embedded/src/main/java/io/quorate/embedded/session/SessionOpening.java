@@ -14,8 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a session. If the member that was asked stops serving, another one is asked, with the same password, by which
- * the leader finds the session if the first request has succeeded after all.
+ * One attempt to open an embedded session. It asks a member, and another one if that stops serving. All requests carry
+ * the same random password, by which the leader finds the session if an earlier request has succeeded after all.
+ * Confined to the ensemble's loop; the future completes on the new session's event loop.
  */
 final class SessionOpening {
 

@@ -25,9 +25,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a session. The same object waits, gets a number, is sent, takes its result from the member's state, and
- * completes the caller's future. If the connection breaks before, it is sent again. Confined to the ensemble's loop,
- * except for the future.
+ * One read or write of an embedded session, as {@link SessionLink} tracks it. The same object waits, gets a number, is
+ * sent, takes its result from the member's state, and completes the caller's future. If the connection breaks before,
+ * it is sent again. Confined to the ensemble's loop, except for the future.
  */
 abstract class SessionOperation<T extends @Nullable Object> {
 
@@ -174,7 +174,7 @@ abstract class SessionOperation<T extends @Nullable Object> {
             return true;
         }
 
-        /** Takes what the caller wants to know from the first state that shows the effect. */
+        /** Reads what the caller needs from the first state that shows the effect. */
         void look(StateMachine state) {}
 
         abstract Request.Operation request(long session, long acknowledged);
@@ -187,7 +187,10 @@ abstract class SessionOperation<T extends @Nullable Object> {
             return written.startsWith(read) || read.startsWith(written);
         }
 
-        /** The proof counts from the time of sending, which is known for the first one only. */
+        /**
+         * A write renews the session from the time of its sending. For a repeated write, it is unknown which sending
+         * counted.
+         */
         @Override
         boolean isProof() {
             return applied && sends == 1;

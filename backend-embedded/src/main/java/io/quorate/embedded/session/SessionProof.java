@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks until when a session is certain to live. Each renewal that a quorum confirms extends that time, counted from
- * its sending. It also says when to renew, and when to try another member.
+ * Tracks until when an embedded session is certain to live (its <i>proof</i>), which is the deadline of its leases.
+ * Each renewal that a quorum confirms extends that time, counted from its sending. It also says when to renew, and when
+ * to try another member.
  *
  * <p>Any thread may read {@link #provenUntil}. The rest is confined to the ensemble's loop.
  */
@@ -32,13 +33,13 @@ final class SessionProof {
         return Duration.ofNanos(Math.max(TimeUnit.MILLISECONDS.toNanos(1), slack / 3));
     }
 
-    /** A quorum has confirmed what was sent at an instant. */
+    /** Extends the proof, because a quorum has confirmed a message that was sent at the given time. */
     void confirmed(long sentNanos) {
         confirmedNanos = Math.max(confirmedNanos, sentNanos);
         provenUntil = Math.max(provenUntil, sentNanos + proof());
     }
 
-    /** The session turns to another member, which is given time to confirm something. */
+    /** Restarts the wait for a confirmation, because the session turns to another member. */
     void startOver(long nowNanos) {
         confirmedNanos = nowNanos;
     }

@@ -7,7 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The open watches of a session, grouped by key and scope. Confined to the ensemble's loop. */
+/**
+ * The open watches of an embedded session. Watches with the same key and scope share a {@link WatchGroup}, which is
+ * registered once with the member that serves the session, and again after each reconnection. Confined to the
+ * ensemble's loop.
+ */
 final class SessionWatches {
 
     private final SessionLink link;

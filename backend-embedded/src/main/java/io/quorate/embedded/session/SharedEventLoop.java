@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * An event loop whose tasks run on threads that wait for one of them, the <em>waiters</em>, or on
- * {@link EventLoopThreads} if there are none.
+ * The event loop of one embedded session. It has no thread of its own. Its tasks run on the callers that are blocked on
+ * one of its operations, the <em>waiters</em>, or on the shared {@link EventLoopThreads} if there are none.
  *
  * <p>At most one thread runs tasks at a time. When a task arrives and no thread runs any, the event loop looks for one:
  * a waiter that has not parked yet will notice the task, a parked waiter is woken, and otherwise a thread of the

@@ -12,8 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event loops of a process without threads. The driver runs their tasks one by one, in the order in which they
- * arrived unless {@link #choose} says otherwise. Confined to the driver's thread.
+ * Creates event loops without threads, for sessions in virtual time. The driver, a simulation or a test, runs their
+ * tasks one by one, in the order in which they arrived unless {@link #choose} says otherwise. Confined to the driver's
+ * thread.
  */
 public class SteppedEventLoops implements ClosableEventLoop.Factory {
 

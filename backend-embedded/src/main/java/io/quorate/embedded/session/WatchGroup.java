@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of one session on one key in one scope. They see the same, so the member knows them as one, and a change
- * is read once for all of them. Confined to the ensemble's loop.
+ * The watches of one session with the same key and scope. They receive the same batches, so the group registers once
+ * with the member, and computes each batch once. Confined to the ensemble's loop.
  *
- * <p>A watch that comes later begins with the whole state, and from then on shares the view of those that were there.
+ * <p>A watch that is added later first receives the whole state, and then the same batches as the others.
  */
 final class WatchGroup {
 

@@ -3,7 +3,9 @@ package io.quorate.embedded.zab;
 import java.nio.ByteBuffer;
 
 /**
- * The payload of an {@link RecordType#ADMISSION} record. From this record on, only the named disk of the member counts.
+ * The payload of an {@link RecordType#ADMISSION} record. A member that has lost its disk may have forgotten what it
+ * acknowledged, so it counts in quorums again only after the leader has logged such a record for its new disk. From
+ * this record on, only that disk of the member counts.
  *
  * @param disk the number of its disk, see {@link DurableState#disk}
  */

@@ -6,7 +6,7 @@ package io.quorate.embedded.zab;
  *
  * @param epoch the accepted epoch, 0 before the first one
  * @param leader the member that proposed it
- * @param incarnation the incarnation of that member
+ * @param incarnation identifies that leader's run; it differs after each restart
  * @param voter whether this member counts in quorums. A member that lost its disk does not, until it is admitted again.
  */
 public record EpochPromise(long epoch, int leader, long incarnation, boolean voter) {

@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A leader's log, to which only the leader appends.
  *
- * <p>At the end of each step, the new records go to the storage and to the learners. They are durable later. Until
- * then, the storage cannot return them, so this class keeps them for learners that join in the meantime.
+ * <p>At the end of each step, the new records go to the storage and to the followers (<i>learners</i>). They are
+ * durable later. Until then, the storage cannot return them, so this class keeps them for learners that join in the
+ * meantime.
  */
 final class LeaderLog {
 

@@ -6,7 +6,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The followers of a leader, and the quorums that they form with it.
+ * The followers of a leader, each as a {@link Learner}, for {@link Leading}. This class sends messages to them, and
+ * decides whether a quorum has acknowledged a record or answered a heartbeat. A member's position is its id minus one.
  *
  * <p>The leader is not a learner. It counts in each quorum, because only a member that counts can lead.
  */
@@ -78,7 +79,7 @@ final class Learners {
         return sent;
     }
 
-    // Quorums.
+    // ---- quorums
 
     /**
      * Returns the last index on the disks of a quorum. A learner counts only when it is active: its first

@@ -162,7 +162,7 @@ final class Looking extends Role {
     }
 
     /**
-     * Returns whether a member says that it leads, and is established or named by a quorum. The word of the others is
+     * Returns whether a member says that it leads, and is established or named by a quorum. The votes of the others are
      * not enough, because that leader may have crashed.
      */
     private boolean isBelieved(int leader) {

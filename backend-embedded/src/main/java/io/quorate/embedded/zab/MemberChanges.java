@@ -6,7 +6,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the {@link Roster} of an ensemble on its leader: the members one at a time, their disks, and the format.
+ * Reconfigures the ensemble for {@link Leading}, by records in the log. It adds and removes members one at a time,
+ * admits a member's new disk, and raises the version of the log format.
  *
  * <p>A list of members counts as soon as it is in a log. This is safe because a leader logs one only after a commit of
  * its own epoch, when the previous one is committed, and with at most one other voter.

@@ -28,7 +28,7 @@ public record MemberList(SortedMap<Integer, Entry> members, SortedSet<Integer> b
     private static final int FIELDS = 4;
     private static final String BANNED = "BANNED";
 
-    /** The part that a member plays. */
+    /** The status of a member: voter, joining or observer. */
     public enum Part {
         /** Counts in quorums. */
         VOTER,
@@ -112,7 +112,7 @@ public record MemberList(SortedMap<Integer, Entry> members, SortedSet<Integer> b
         return voters;
     }
 
-    /** Returns whether the member has this part. */
+    /** Returns whether the member is on the list with this status. */
     public boolean has(int id, Part part) {
         Entry entry = members.get(id);
         return entry != null && entry.part() == part;
@@ -157,7 +157,7 @@ public record MemberList(SortedMap<Integer, Entry> members, SortedSet<Integer> b
         return new MemberList(changed, bans);
     }
 
-    /** Returns the list in which a member plays another part. */
+    /** Returns the list in which a member has another status. */
     MemberList with(int id, Part part) {
         TreeMap<Integer, Entry> changed = new TreeMap<>(members);
         changed.computeIfPresent(id, (key, old) -> new Entry(part, old.address(), old.identity()));

@@ -3,7 +3,8 @@ package io.quorate.embedded.zab;
 import java.util.Set;
 
 /**
- * The behaviour of a member in one role.
+ * The base class of the ZAB roles: looking, following and leading. {@link ZabPeer} passes each event to its present
+ * role. An {@code int} that names a sender or a member is its position, which is its id minus one.
  *
  * <p>Each role handles the messages and completions that it expects. An unexpected message breaks the protocol, so the
  * member closes the connection. After an unexpected completion, it halts. This class itself is the role of a halted

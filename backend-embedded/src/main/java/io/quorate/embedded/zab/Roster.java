@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The facts about the ensemble that its log contains: the members and disks that count, and the format that all members
- * know. Immutable.
+ * The facts about the ensemble that its log contains: the members, the disk of each that counts in quorums, and the
+ * format that all members know. A member that lost its disk counts again only with the new disk that an ADMISSION
+ * record names. Immutable.
  *
  * <p>The format is the version of all that members log and keep on their disks. A leader raises it as soon as all
  * members run a release that knows a newer one. Until then, each of them can return to an earlier release.

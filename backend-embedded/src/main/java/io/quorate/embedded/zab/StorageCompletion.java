@@ -3,8 +3,9 @@ package io.quorate.embedded.zab;
 /**
  * Reports that the storage has completed an operation, and that a power failure cannot undo it.
  *
- * <p>Each completion has the role generation of the effect that requested it. {@link ZabPeer} drops one from an earlier
- * generation. The {@link Settled} at the beginning of the new role shows its result.
+ * <p>Each completion has the <i>generation</i> of the request, a number that rises with each change of the member's
+ * role. {@link ZabPeer} drops one from an earlier generation. The {@link Settled} at the beginning of the new role
+ * shows its result.
  */
 public sealed interface StorageCompletion extends Event {
 

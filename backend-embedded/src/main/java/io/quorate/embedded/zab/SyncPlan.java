@@ -20,7 +20,7 @@ record SyncPlan(Kind kind, long after) {
     }
 
     /**
-     * Compares two logs by their outlines.
+     * Compares two logs by their epoch boundaries.
      *
      * <p>One leader writes all records of an epoch, with consecutive indexes, and every log with one of them has the
      * previous ones. So two logs are equal up to the shorter end of their last common epoch. The hash at the start of

@@ -23,8 +23,8 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 
 /**
- * One connection of a client: first the handshake, then requests, which are answered in their order. Confined to the
- * ensemble's loop.
+ * Runs ZooKeeper's protocol on one client connection: the handshake that opens or resumes a session, and then the
+ * requests, which it answers in order. Confined to the ensemble's loop.
  *
  * <p>Writes leave for the leader without waiting for earlier replies. Every other request is answered from the member's
  * state when everything before it has been answered. The connection works in steps, for which the
@@ -39,7 +39,7 @@ final class ClientConnection {
 
     static final long MAX_TIMEOUT_MILLIS = 60_000;
 
-    /** The cost from which a read does not run outside its turn in a round that is already too long. */
+    /** From this cost on, a read must go through the scheduler if the round of the loop is already too long. */
     private static final int EXPENSIVE_BYTES = 64 << 10;
 
     private static final LimitLog.Reached EXPENSIVE = new LimitLog.Reached(

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The faults that tests cause to single clients, by their sessions. Confined to the ensemble's loop. */
+/**
+ * Injects the faults that a test has set for single clients of the ZooKeeper port: broken connections and delayed
+ * requests. Clients are identified by their session ids. Confined to the ensemble's loop.
+ */
 final class ClientFaults {
 
     /** Bytes that a client has sent and that its member does not have yet. */

@@ -7,7 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Cuts what a client sends into frames. Confined to the reading thread.
+ * Splits the bytes from a ZooKeeper client into frames, each a four-byte length and one request. Confined to the thread
+ * that reads the sockets.
  *
  * <p>A client may send a four-letter word instead of the first frame, which is returned as a frame of these letters.
  * Memory is taken only for bytes that have arrived.

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
- * Answers requests that change nothing, from the state of the client's member as it is. Confined to the ensemble's
- * loop.
+ * Answers one read request of a ZooKeeper client, such as {@code getData}, from the present state of its member, and
+ * sets the watch that it asks for. Confined to the ensemble's loop.
  */
 final class ClientRead {
 

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The socket of a client. The port's thread reads, and the loop writes.
+ * The socket of a ZooKeeper client, with its buffers. The selector thread of the {@link PortServer} reads from it. The
+ * ensemble's loop (<i>the loop</i>), which runs the members, writes to it.
  *
  * <p>The replies of one round of the loop are sent together at the beginning of the next one. If the socket takes only
  * a part, the selector reports when it takes more.

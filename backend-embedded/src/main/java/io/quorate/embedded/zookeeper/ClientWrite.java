@@ -18,10 +18,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write of a client: one operation, or several that take effect together or not at all.
+ * Parses a write request of a ZooKeeper client, a single operation or a {@code multi}, into operations for the leader,
+ * and encodes the reply from the result.
  *
- * <p>Some operations fail whatever the state is, but those before them may fail first. The leader gets an operation
- * instead that always fails.
+ * <p>Some operations are invalid whatever the state is, but an earlier one in the same {@code multi} may fail first. So
+ * the leader gets a placeholder that always fails, and decides which error comes first.
  */
 final class ClientWrite {
 

@@ -1,7 +1,7 @@
 package io.quorate.embedded.zookeeper;
 
 /**
- * The metrics of a connection, for the words {@code cons} and {@code stat}.
+ * The metrics of a ZooKeeper client's connection, for the four-letter commands {@code cons} and {@code stat}.
  *
  * @param reading whether the port reads more requests from it
  * @param queued how many requests wait for their replies

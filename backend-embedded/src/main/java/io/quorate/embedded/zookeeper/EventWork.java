@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the work for the events of one round of the loop. Events cannot wait for a turn, and their number is the
- * product of changes and watchers. Beyond the limit, the watchers that caused most of the work lose their connections.
- * Confined to the ensemble's loop.
+ * Limits how much time the ZooKeeper port spends on watch events in one round of the ensemble's loop. Unlike requests,
+ * events cannot be postponed, and their number is the product of changes and watchers. Beyond the limit, the clients
+ * that caused most of the work lose their connections. Confined to that loop.
  *
  * <p>Each watch that a change visits counts as an event, whether or not its client gets one. A round takes at most
  * {@link #MAX_SPENT}, {@link #SHARE} for each connection, and the watches of one more change.

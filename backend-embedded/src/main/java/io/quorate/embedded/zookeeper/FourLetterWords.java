@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Answers the words by which operators and tools ask a server how it is. An answer leaves out each figure of ZooKeeper
- * that the port does not measure.
+ * Answers ZooKeeper's four-letter commands, such as {@code ruok}, {@code stat} and {@code mntr}, on the ensemble's
+ * loop. An answer leaves out each metric that the port does not measure.
  *
  * @param caller the connection that sent the word; only its address and its certificate identify it
  */

@@ -17,7 +17,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identities that a client has proven. Immutable.
+ * The identities that a ZooKeeper client has authenticated with: its address, its certificate, and {@code digest}
+ * credentials. The access lists of nodes are checked against them. Immutable.
  *
  * @param all the address first
  * @param subtrees the part of the tree that they admit the client to

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Logs which limit a client has reached, because ZooKeeper's protocol cannot report that to the client. Each limit gets
- * at most one line a minute. Thread-safe.
+ * Logs which limit a client of the ZooKeeper port has reached, because ZooKeeper's protocol cannot report that to the
+ * client. Each limit gets at most one line a minute. Thread-safe.
  */
 final class LimitLog {
 

@@ -2,7 +2,10 @@ package io.quorate.embedded.zookeeper;
 
 import static io.quorate.internal.Printable.printable;
 
-/** Ends the work on a request that has reached a limit. The client gets an error and keeps its connection. */
+/**
+ * Thrown while the ZooKeeper port handles a client's request that exceeds a limit, such as the size of a reply. The
+ * client gets an error code and keeps its connection.
+ */
 final class LimitReachedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -19,7 +19,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The clients that are connected to one member, with their watches. Confined to the ensemble's loop. */
+/**
+ * The ZooKeeper clients that are connected to one member, and the state that their connections share, such as the
+ * watches. It observes the member: each applied transaction fires watches, and the end of an epoch closes all
+ * connections. Confined to the ensemble's loop.
+ */
 final class MemberClients implements Serving.Observer {
 
     private static final Logger log = EscapingLogger.of(MemberClients.class);

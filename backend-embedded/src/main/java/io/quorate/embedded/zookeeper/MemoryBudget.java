@@ -7,7 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The heap that all connections of a port share: their buffers, requests, replies, events, watches and identities.
+ * The heap that all connections of the ZooKeeper port share: their buffers, requests, replies, events, watches and
+ * identities.
  *
  * <p>A connection pauses while more than its {@linkplain #allowance allowance} waits. If that is not enough, the port
  * closes the worst consumers. Bytes in transit weigh more the longer they have waited, so a client that reads a large

@@ -11,7 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes as clients see them: those of the state, and ZooKeeper's own ones, which always exist and never change. */
+/**
+ * A read-only view of the tree as one ZooKeeper client sees it. It adds ZooKeeper's own nodes below {@code /zookeeper},
+ * which always exist and never change, and hides the children of the root that the client may not use. Confined to the
+ * ensemble's loop.
+ */
 final class Nodes {
 
     private static final byte[] EMPTY = new byte[0];

@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The connections that have sent no request yet. Their time and their number are limited.
+ * Tracks the connections to the ZooKeeper port that have sent no request yet, and limits their age and number.
+ * {@link MemberClients} closes the ones that this class returns. Confined to the ensemble's loop.
  *
  * <p>With TLS, each of them may cost a signature, and only a client with a trusted certificate gets as far as a
  * request. So an address is refused for a while if many of its connections send something and end before.

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which part of the tree a client of a port may use, and whether it is the super user.
+ * Decides which part of the tree a client of the ZooKeeper port may use, and whether it is the super user.
  *
  * <p>The clients in the members' processes may use any key at any time, and their nodes have no access lists. So a port
  * for other machines protects every path that the operator has not opened.

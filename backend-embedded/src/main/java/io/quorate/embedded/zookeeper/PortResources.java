@@ -3,7 +3,10 @@ package io.quorate.embedded.zookeeper;
 import io.quorate.internal.EscapingLogger;
 import org.slf4j.Logger;
 
-/** The memory, the time and the log that all connections of a port share, whichever member serves them. */
+/**
+ * The memory budget, the request scheduler and the log of limits that all connections of a ZooKeeper port share,
+ * whichever member serves them.
+ */
 record PortResources(MemoryBudget memory, RequestScheduler scheduler, LimitLog limits) {
 
     private static final Logger log = EscapingLogger.of(LimitLog.class);

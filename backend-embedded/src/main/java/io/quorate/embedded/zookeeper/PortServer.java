@@ -31,7 +31,8 @@ import org.slf4j.Logger;
  * Listens for ZooKeeper clients, at one port for each member of this process. Without TLS it listens on the loopback
  * interface only.
  *
- * <p>One thread accepts connections and reads. It also does the loop's work that follows from what it has read.
+ * <p>One thread accepts connections and reads. It passes the requests to the ensemble's loop, which answers them. It
+ * then runs that loop for a moment itself, which saves waking another thread.
  */
 public final class PortServer implements AutoCloseable {
 

@@ -1,7 +1,8 @@
 package io.quorate.embedded.zookeeper;
 
 /**
- * The settings of a port. The public options have checked their ranges.
+ * The settings of the ZooKeeper port, the server for plain ZooKeeper clients. The public options have checked their
+ * ranges.
  *
  * @param maxRequestBytes the size of the largest frame that a client may send
  * @param access which client may use which nodes

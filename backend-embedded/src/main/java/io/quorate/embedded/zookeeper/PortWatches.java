@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
- * The watches of the clients of one member, and the requests that set, check and remove them. Confined to the
- * ensemble's loop.
+ * Keeps the watches of the ZooKeeper clients of one member. It fires them when a transaction is applied, and handles
+ * the requests that set, check and remove them. Confined to the ensemble's loop.
  */
 final class PortWatches {
 

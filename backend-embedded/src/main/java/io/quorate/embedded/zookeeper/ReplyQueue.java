@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the unanswered requests of a connection in their order, and writes its replies and events. Confined to the
- * ensemble's loop.
+ * Keeps the unanswered requests of a ZooKeeper client's connection in their order, and writes its replies and events.
+ * Confined to the ensemble's loop.
  */
 final class ReplyQueue {
 

@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Shares the loop's time among the connections of a port, and keeps them from starving the members and the application.
+ * Shares the time of the ensemble's loop, which also runs the members, among the connections of the ZooKeeper port. It
+ * keeps them from starving the members and the application.
  *
  * <p>A connection works in steps of one request. The connection that has used the least time goes next (Goyal, Vin,
  * Cheng: "Start-time Fair Queueing", SIGCOMM 1996). When the steps of one round have used their slice, the port pauses
@@ -59,7 +60,7 @@ final class RequestScheduler {
         run();
     }
 
-    /** Runs work that cannot wait for its turn, and counts its time. */
+    /** Runs work that cannot be queued, and counts its time. */
     void runNow(Runnable work) {
         noteRound();
         long began = ensemble.nanos();

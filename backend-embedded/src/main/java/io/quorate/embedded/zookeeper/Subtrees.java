@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The part of the tree that a client may use. The port answers for any other path as if an access list denied it,
- * whether or not the node exists.
+ * The part of the tree that a client of the ZooKeeper port may use. The port answers for any other path as if an access
+ * list denied it, whether or not the node exists.
  *
  * @param tops the paths of children of the root, or the root itself for the whole tree
  */
@@ -33,8 +33,8 @@ record Subtrees(Set<String> tops) {
     }
 
     /**
-     * Returns whether the client may learn of a node. Every client knows the root, its generation and ZooKeeper's own
-     * nodes.
+     * Returns whether the client may learn of a node. Every client knows the root, the entry that marks a restore, and
+     * ZooKeeper's own nodes.
      */
     boolean shows(String path) {
         return contains(path)

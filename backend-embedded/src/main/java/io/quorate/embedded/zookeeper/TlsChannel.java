@@ -31,7 +31,8 @@ final class TlsChannel {
     private boolean open;
 
     /**
-     * Encrypted bytes that are not sent yet. The port's thread uses it during the handshake, and the loop behind it.
+     * Encrypted bytes that are not sent yet. The port's thread uses it during the handshake, and the ensemble's loop
+     * afterwards.
      */
     private final ByteBuffer encrypted;
 
@@ -44,7 +45,7 @@ final class TlsChannel {
         engine.beginHandshake();
     }
 
-    /** Returns the subject of the certificate that the client has shown, behind the handshake. */
+    /** Returns the subject of the certificate that the client has shown, after the handshake. */
     String subject() throws SSLPeerUnverifiedException {
         X509Certificate certificate = (X509Certificate) engine.getSession().getPeerCertificates()[0];
         return certificate.getSubjectX500Principal().getName();

@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts the packets of a connection or a member, and measures the latency of its requests. Confined to the ensemble's
- * loop.
+ * Counts the packets of one ZooKeeper client, or of all clients of a member, and measures the latency of the requests.
+ * Four-letter commands such as {@code stat} and {@code mntr} show the values. Confined to the ensemble's loop.
  */
 final class Traffic {
 

@@ -7,7 +7,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Lists the watches of a member for the words {@code wchp} and {@code wchc}, with bounded work and size. */
+/**
+ * Lists the watches of a member for ZooKeeper's four-letter commands {@code wchp} and {@code wchc}, with bounded work
+ * and size.
+ */
 final class WatchListing {
 
     /** The most characters that a listing examines or writes. */

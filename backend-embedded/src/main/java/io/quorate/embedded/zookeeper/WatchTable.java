@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Watches of one kind, by path and by client. Confined to the ensemble's loop.
+ * Indexes the watches of ZooKeeper clients by path and by client. {@link PortWatches} has one table for watches on
+ * data, and one for watches on children. Confined to the ensemble's loop.
  *
  * <p>The clients that a change concerns are found by its path and, if there are recursive watches, by the paths above
  * it. A change visits only those watches. The clients of a path are linked, so that a visit does not pass the slots of

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Limits the writes that the port clients of one member have in flight, so that they fill neither the connection to the
- * leader nor its queue. A full window opens again when half of it is free. Confined to the ensemble's loop.
+ * Limits the writes that the ZooKeeper clients of one member have in flight, so that they fill neither the connection
+ * to the leader nor its queue. A full window opens again when half of it is free. Confined to the ensemble's loop.
  */
 final class WriteWindow {
 

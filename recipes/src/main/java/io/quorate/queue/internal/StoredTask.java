@@ -14,14 +14,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One version of a task, as its entry describes it: a line of text, and the payload after it.
+ * The stored form of one version of a task in a task queue: a line of text, and the payload after it. Each change, such
+ * as a delivery, replaces the entry by the next version. Task queues and backups both read this format.
  *
  * @param queue the key above the entry
  * @param id identifies the task for ever
  * @param version how often the task was changed
  * @param order the revision at which the task was put; 0 in its first version, which cannot know it
  * @param since when this version was stored
- * @param slot the number of its slot
+ * @param slot which of the queue's limited places it occupies
  * @param deliveries how often it was taken
  * @param maxDeliveries after how many failed deliveries it is set aside
  * @param released how many of the deliveries do not count as failures, such as one that a clean shutdown ended

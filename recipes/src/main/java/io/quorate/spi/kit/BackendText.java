@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 
 /**
- * Handles text as the other parts of Quorate do.
+ * Gives the authors of backends Quorate's helpers for escaping text, logging and durations.
  *
  * <p>Keys, names and the messages of a server are foreign text. A line break in one of them could forge a log line.
  * {@link io.quorate.QuorateException} escapes its own message.

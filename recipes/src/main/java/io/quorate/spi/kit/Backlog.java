@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations and watches of a session: forms exchanges from them, and delivers the replies. Confined to the event
- * loop.
+ * Queues the operations and watches of an {@link ExchangeSession}. It batches the waiting ones into the next
+ * {@link Exchange}, which is one round trip to the store, and passes the parts of the reply to their callers. Confined
+ * to the session's event loop.
  */
 final class Backlog {
 

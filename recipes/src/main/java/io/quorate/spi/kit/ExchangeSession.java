@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A session of an {@link ExchangeBackend}. It sends one exchange at a time, and repeats it until there is a reply.
+ * A session of an {@link ExchangeBackend}. It sends one {@link Exchange} (a batch of operations that also renews the
+ * session) at a time, and repeats it until there is a reply.
  *
  * <p>The event loop owns all state except the volatile fields. Only the I/O thread waits for the store.
  */
@@ -71,7 +72,7 @@ final class ExchangeSession implements Session {
     private boolean isMaintenanceDue = true;
     private boolean isExchanging;
 
-    /** Whether news or a renewal needs an exchange, even if no operation waits. */
+    /** Whether a change notification or a renewal needs an exchange, even if no operation waits. */
     private boolean isExchangeDue;
 
     private boolean isDraining;

@@ -20,8 +20,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 
 /**
- * A watch that remembers what its listener knows, and delivers the differences. Confined to the event loop, except for
- * {@link #close()}.
+ * A watch of an {@link ExchangeSession}. The store reports the present entries of keys that may have changed. This
+ * class compares them with the revisions that its listener has seen, and delivers the differences as a batch. Confined
+ * to the session's event loop, except for {@link #close()}.
  */
 final class ExchangeWatch implements Watch {
 

@@ -10,7 +10,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Translates between the keys of a session and the absolute keys of a store. */
+/**
+ * Translates between the keys of an {@link ExchangeSession} and the absolute keys of its store, which begin with
+ * {@code root}, the session's namespace.
+ */
 record Namespace(Key root) {
 
     Key absolute(Key key) {

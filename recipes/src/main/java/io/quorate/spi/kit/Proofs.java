@@ -5,7 +5,10 @@ import io.quorate.spi.Session;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** The formula of {@link Session#provenUntilNanos()}. */
+/**
+ * Computes for how long a session is certain to live after a confirmed renewal, for {@link Session#provenUntilNanos()}.
+ * That time, the <i>proof</i>, is the session timeout less an allowance for clock drift and a safety margin.
+ */
 @ForAuthors
 public final class Proofs {
 

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Turns the parts of an {@link Exchange.Reply} into the results of a session's operations. */
+/**
+ * Turns the parts of a store's {@link Exchange.Reply} into the results or exceptions of an {@link ExchangeSession}'s
+ * operations.
+ */
 final class Replies {
 
     private Replies() {}
