@@ -4,7 +4,7 @@ import io.quorate.internal.Printable;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A condition under which alone a {@link Commit} happens, judged on the state just before it. */
+/** A precondition of a {@link Commit}, which happens only if all its guards hold on the state just before it. */
 public sealed interface Guard {
 
     /** Returns the key whose state is judged. */

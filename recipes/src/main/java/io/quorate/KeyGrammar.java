@@ -3,7 +3,10 @@ package io.quorate;
 import java.util.Locale;
 import java.util.Set;
 
-/** The rules of {@link Key}, with the position of the first offence for the error message. */
+/**
+ * Checks the text of a {@link Key}: its length, depth, segments and characters. A failure names the position of the
+ * first violation.
+ */
 final class KeyGrammar {
 
     private static final Set<String> RESERVED = Set.of("zookeeper", "quorate");
@@ -13,7 +16,7 @@ final class KeyGrammar {
     /**
      * Checks a path that begins with a slash.
      *
-     * @param added how many characters were put in front of what the caller wrote, so that positions refer to that
+     * @param added the length of the prefix before the caller's own text; positions in messages leave it out
      */
     static void check(String path, int added) {
         if (path.length() > Key.MAX_BYTES) {

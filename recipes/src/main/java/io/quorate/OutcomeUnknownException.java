@@ -2,7 +2,9 @@ package io.quorate;
 
 import org.jspecify.annotations.Nullable;
 
-/** A write was sent and its fate could not be learned: it happened once or not at all. Read before retrying. */
+/**
+ * A write was sent, and the client could not learn its outcome: it happened once or not at all. Read before retrying.
+ */
 public final class OutcomeUnknownException extends QuorateException {
 
     private static final long serialVersionUID = 1L;

@@ -4,8 +4,8 @@ import io.quorate.internal.Durations;
 import java.time.Duration;
 
 /**
- * A lease or a leadership is no longer proven. Another client may hold it now, so stop the work that needs it. Writes
- * with its guard or its fencing token are safe.
+ * A lease or a leadership has ended, or its deadline has passed without a renewal. Another client may hold it now, so
+ * stop the work that needs it. Writes with its guard or its fencing token are safe.
  */
 public final class OwnershipLostException extends QuorateException {
 

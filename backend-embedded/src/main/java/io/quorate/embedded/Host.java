@@ -47,10 +47,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The members of an ensemble that live in this process, the sessions that they serve, and the loop that drives both.
+ * Runs the members of an ensemble that live in this process, and the sessions that they serve. It owns the ensemble's
+ * loop (<i>the loop</i>), which runs both on one thread at a time.
  *
- * <p>An ensemble in one process is a host of all its members. A member that reaches the others over TCP is a host of
- * one. The two differ in their network and their {@link Supervisor}.
+ * <p>An {@link EmbeddedEnsemble} has a host with all its members. An {@link EnsembleMember}, which reaches the others
+ * over TCP, has a host with one. The two differ in their network and their {@link Supervisor}.
  *
  * <p>Constructing a host starts nothing. Thread-safe.
  */

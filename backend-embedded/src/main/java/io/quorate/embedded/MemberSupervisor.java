@@ -25,8 +25,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Supervises one member of an ensemble in several processes: decides whether it may begin a new cluster, and publishes
- * whether it serves and what it knows of the others.
+ * Supervises an {@link EnsembleMember}, one member of an ensemble in several processes. It decides whether the member
+ * may begin a new cluster, and publishes its status, its readiness and its view of the others. The ensemble's loop
+ * updates it, and any thread reads it.
  */
 final class MemberSupervisor extends Host.Supervisor {
 
@@ -280,8 +281,7 @@ final class MemberSupervisor extends Host.Supervisor {
     }
 
     /**
-     * Without a quorum members wait for each other for ever; so do those that all have empty directories, none of which
-     * may begin a cluster.
+     * Counts the ticks without a leader and logs what is missing, because members without a quorum would wait silently.
      */
     private void waitForLeader(Member member) {
         boolean isLeaderless = member.lifecycle() == Lifecycle.RUNNING && member.leader() == 0;

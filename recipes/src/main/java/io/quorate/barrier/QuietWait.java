@@ -37,8 +37,7 @@ final class QuietWait implements Subscription {
      *
      * @param onEnd called once: with the value of the queue if that has a round with the ticket, or with nothing if the
      *     party has to watch the whole queue, because its ticket or the session may be gone, or because it is asked for
-     *     a
-     *     sign of life
+     *     a sign of life
      */
     QuietWait(Ticket ticket, Executor serialExecutor, Consumer<Optional<Entry>> onEnd) {
         this.ticket = ticket;

@@ -1,9 +1,9 @@
 package io.quorate.breaker;
 
-import io.quorate.ForAuthors;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.Incubating;
 import io.quorate.QuorateListener;
 import io.quorate.SessionId;

@@ -22,7 +22,7 @@ final class OpeningSession {
     private final ReentrantLock lock = new ReentrantLock();
     private final Set<CompletableFuture<Session>> waiting = new LinkedHashSet<>();
     private final CompletableFuture<Session> outcome = new CompletableFuture<>();
-    private boolean allTold;
+    private boolean allNotified;
 
     /**
      * Returns a future of the session, which completes after those that were returned before it. It is the caller's
@@ -31,7 +31,7 @@ final class OpeningSession {
     CompletableFuture<Session> whenThere() {
         lock.lock();
         try {
-            if (allTold) {
+            if (allNotified) {
                 return outcome.copy();
             }
             CompletableFuture<Session> mine = new CompletableFuture<>();
@@ -71,18 +71,18 @@ final class OpeningSession {
     /** The session is there. */
     void opened(Session session) {
         outcome.complete(session);
-        tellAll(mine -> mine.complete(session));
+        notifyWaiting(mine -> mine.complete(session));
     }
 
     /** There will be no session. */
     void failed(Throwable cause) {
         outcome.completeExceptionally(cause);
-        tellAll(mine -> mine.completeExceptionally(cause));
+        notifyWaiting(mine -> mine.completeExceptionally(cause));
     }
 
-    private void tellAll(Consumer<CompletableFuture<Session>> teller) {
+    private void notifyWaiting(Consumer<CompletableFuture<Session>> completion) {
         for (CompletableFuture<Session> mine = next(); mine != null; mine = next()) {
-            teller.accept(mine);
+            completion.accept(mine);
         }
     }
 
@@ -90,8 +90,8 @@ final class OpeningSession {
         lock.lock();
         try {
             Iterator<CompletableFuture<Session>> each = waiting.iterator();
-            allTold = !each.hasNext();
-            if (allTold) {
+            allNotified = !each.hasNext();
+            if (allNotified) {
                 return null;
             }
             CompletableFuture<Session> next = each.next();

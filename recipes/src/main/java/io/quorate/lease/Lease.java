@@ -13,8 +13,8 @@ import java.util.function.Consumer;
  * and none of them waits.
  *
  * <p>Validity does not depend on a thread, a timer or a connection flag. {@link #isHeld()} compares the clock with a
- * proven deadline: until then, the backend cannot have granted the ownership to another client. A process that was
- * paused for longer finds the lease lost at its first call.
+ * <i>proven</i> deadline, which each confirmed renewal of the session extends: until then, the backend cannot have
+ * granted the ownership to another client. A process that was paused for longer finds the lease lost at its first call.
  */
 public interface Lease {
 
@@ -46,9 +46,8 @@ public interface Lease {
      * Checks that the ownership is proven for at least the given time from now.
      *
      * @param atLeast not negative
-     * @throws OwnershipLostException if the lease is lost, or if it is proven for a shorter time; in the latter
-     *     case the lease
-     *     stays held and a renewal may prove it for longer
+     * @throws OwnershipLostException if the lease is lost, or if it is proven for a shorter time; in the latter case
+     *     the lease stays held and a renewal may prove it for longer
      */
     void ensureHeld(Duration atLeast);
 

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a namespace after a restore or a move: the value of its entry {@link #KEY}. It also applies to all
- * namespaces below that one.
+ * The state of a namespace after a restore from a backup, or after a move to another backend. Each of those begins a
+ * new generation. It is stored in the namespace's entry {@link #KEY}, and also applies to all namespaces below.
  *
  * <p>No client can set the revisions of a backend, so a client adds the {@code offset} to each revision that it shows.
  * Tokens and ids come from revisions, and therefore continue above those of the data's former place. A client's session

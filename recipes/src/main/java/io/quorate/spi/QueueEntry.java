@@ -7,7 +7,7 @@ import io.quorate.Key;
 import io.quorate.internal.Printable;
 
 /**
- * A ticket in a queue, as all clients see it.
+ * A ticket in a queue, as all clients see it. A ticket is the entry of one holder or waiter, and ends with its session.
  *
  * @param key the ticket's key, unique for ever
  * @param name the last segment of the key, taken apart

@@ -8,10 +8,10 @@ public enum Read {
     /** Linearizable: sees every commit that was acknowledged to anyone before the call. */
     LATEST,
     /**
-     * Sees every commit that was acknowledged to anyone before the call, unless the leader behind it has been deposed
-     * and does not know yet: as fresh as a read can be that costs no backend a write. This is what ZooKeeper's
-     * {@code sync} gives; a backend on which the proof costs no write serves it as {@link #LATEST}. A leader of
-     * ZooKeeper may also miss a commit for a moment that a follower has applied before it.
+     * Sees every commit that was acknowledged to any client before the call, unless the leader has been deposed and
+     * does not know it yet. This is the freshest read that costs no backend a write, and equals ZooKeeper's
+     * {@code sync}. A backend that can confirm its leader without a write serves it as {@link #LATEST}. A leader of
+     * ZooKeeper may also briefly miss a commit that a follower has already applied.
      */
     SYNCED,
     /**

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Shows the surroundings of a session's namespace, for a {@link Place}. A session offers it through
- * {@link Session#unwrap} if its backend is confined to a part of a larger tree. Any thread may call the methods.
+ * Lets a session look outside its namespace, so that tools can detect a mistyped one; see {@link Place}. A session
+ * offers it through {@link Session#unwrap} if its backend is confined to a part of a larger tree. Any thread may call
+ * the methods.
  */
 @ForAuthors
 public interface SurveySupport {

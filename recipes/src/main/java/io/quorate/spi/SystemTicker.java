@@ -6,7 +6,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
-/** Elapsed time as the faster of a monotonic clock and a wall clock. */
+/**
+ * Implements {@link Ticker#system()}. The monotonic clock may stop while a machine is suspended, which would make a
+ * lease seem to last too long. So this ticker adds every jump by which the wall clock runs ahead. It never goes back.
+ * Safe for use by many threads.
+ */
 final class SystemTicker implements Ticker {
 
     /**

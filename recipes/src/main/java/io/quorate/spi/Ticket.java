@@ -8,7 +8,8 @@ import io.quorate.internal.Printable;
 import java.util.List;
 
 /**
- * A session's own ticket in a queue.
+ * A session's own ticket: the entry that it has appended to a queue, such as that of a lock. It corresponds to an
+ * ephemeral sequential node in ZooKeeper.
  *
  * @param queue the key of the queue
  * @param place the ticket's key and name

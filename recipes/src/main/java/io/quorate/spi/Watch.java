@@ -4,7 +4,7 @@ import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.Subscription;
 
-/** A watch that is being served. */
+/** The handle of an open watch, as {@link Session#watch} returns it. Closing it stops the batches to its listener. */
 @ForAuthors
 public interface Watch extends Subscription {
 

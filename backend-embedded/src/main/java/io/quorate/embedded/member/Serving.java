@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a member's sessions to the leader. It forwards their requests, and notifies them and their watches when
- * transactions are applied. On the leader, it passes the requests of all members to {@link LeaderDuties}. It serves
+ * transactions are applied. On the leader, it passes the requests of all members to {@code LeaderDuties}. It serves
  * only during the broadcast phase of an epoch.
  *
  * <p>A <i>round</i> is a heartbeat by which a quorum confirms that the leader still leads. Linearizable reads and

@@ -44,7 +44,7 @@ import org.slf4j.Logger;
 
 /**
  * Implements {@link Session} on the members of this process. Any thread may call it. Each call checks its arguments and
- * submits a command to the ensemble's loop, which runs all members and sessions. There the {@link SessionCore} carries
+ * submits a command to the ensemble's loop, which runs all members and sessions. There the {@code SessionCore} carries
  * out the commands in the order of the calls.
  */
 public final class ClientSession implements Session {

@@ -24,7 +24,7 @@ final class WatchGroup {
     private final Namespace namespace;
     private final WatchView view;
     private final WatchDeliveries deliveries;
-    private final Set<ClientWatch> pendingConnections = new LinkedHashSet<>();
+    private final Set<ClientWatch> newWatches = new LinkedHashSet<>();
     private final Set<ClientWatch> served = new LinkedHashSet<>();
 
     /** A copy of the served ones, which deliveries keep; {@code null} after a change. */
@@ -40,22 +40,22 @@ final class WatchGroup {
     }
 
     boolean isEmpty() {
-        return pendingConnections.isEmpty() && served.isEmpty();
+        return newWatches.isEmpty() && served.isEmpty();
     }
 
     /** Adds a watch, which gets its first batch with the next state. */
     void add(ClientWatch watch) {
-        pendingConnections.add(watch);
+        newWatches.add(watch);
     }
 
     void remove(ClientWatch watch) {
-        if (!pendingConnections.remove(watch) && served.remove(watch)) {
+        if (!newWatches.remove(watch) && served.remove(watch)) {
             servedNow = null;
         }
     }
 
     List<ClientWatch> watches() {
-        return Stream.concat(served.stream(), pendingConnections.stream()).toList();
+        return Stream.concat(served.stream(), newWatches.stream()).toList();
     }
 
     /** Resumes from the present state after changes may have been missed. Watches that were served before get a gap. */
@@ -74,16 +74,16 @@ final class WatchGroup {
      * @param wholeIfKnown this state, unless it has to be read
      */
     void welcome(StateMachine state, @Nullable List<WatchBatch.Change> wholeIfKnown) {
-        if (pendingConnections.isEmpty()) {
+        if (newWatches.isEmpty()) {
             return;
         }
         List<WatchBatch.Change> whole =
                 wholeIfKnown == null ? new WatchView(namespace, place).bringTo(state) : wholeIfKnown;
         // An empty view was true at revision 0 as well.
         WatchBatch first = new WatchBatch(whole.isEmpty() ? 0 : state.appliedIndex(), true, false, whole);
-        deliveries.toAll(first, List.copyOf(pendingConnections));
-        served.addAll(pendingConnections);
-        pendingConnections.clear();
+        deliveries.toAll(first, List.copyOf(newWatches));
+        served.addAll(newWatches);
+        newWatches.clear();
         servedNow = null;
     }
 

@@ -79,7 +79,7 @@ final class Learners {
         return sent;
     }
 
-    // ---- quorums
+    // Quorums.
 
     /**
      * Returns the last index on the disks of a quorum. A learner counts only when it is active: its first

@@ -39,7 +39,7 @@ final class ClientConnection {
 
     static final long MAX_TIMEOUT_MILLIS = 60_000;
 
-    /** From this cost on, a read must go through the scheduler if the round of the loop is already too long. */
+    /** From this cost on, a read must not bypass the scheduler if the loop's round is already too long. */
     private static final int EXPENSIVE_BYTES = 64 << 10;
 
     private static final LimitLog.Reached EXPENSIVE = new LimitLog.Reached(
