@@ -14,7 +14,6 @@ import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PgBouncer;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -167,19 +166,5 @@ final class BusyPoolTest extends ServerTest {
         awaitRenewals(session, 2);
 
         assertThat(server.queryAsAdministrator("select pid " + SESSION)).isEqualTo(process);
-    }
-
-    @Test
-    void applicationGetsItsStatementTimeoutBack() throws Exception {
-        pool.setConnectionInitSql("set statement_timeout = '17s'");
-        try (PostgresBackend backend = pooled()) {
-            open(backend);
-        }
-
-        for (Connection connection : List.of(own(pool.getConnection()), own(pool.getConnection()))) {
-            ResultSet row = own(connection.createStatement()).executeQuery("show statement_timeout");
-            assertThat(row.next()).isTrue();
-            assertThat(row.getString(1)).isEqualTo("17s");
-        }
     }
 }

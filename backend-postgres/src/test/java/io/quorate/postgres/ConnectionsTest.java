@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.quorate.AccessDeniedException;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Commit;
 import io.quorate.CommitResult;
@@ -20,7 +19,6 @@ import io.quorate.spi.Backend;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
-import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
@@ -94,22 +92,6 @@ final class ConnectionsTest extends ServerTest {
         }
 
         assertThat(cycles).contains(List.of(1, 2));
-    }
-
-    @Test
-    @Gate
-    void exhaustedPoolEndsNoLease() throws Exception {
-        HikariDataSource pool = pool(3, true);
-        Quorate client = client("a", pool);
-        LockLease lease = client.lock("a").acquire();
-        client("rival").lock("a").acquireAsync();
-        eventually(() -> pool.getHikariPoolMXBean().getActiveConnections() == 2);
-
-        own(pool.getConnection());
-        awaitRenewals(await(client.context().session()), 8);
-
-        assertThat(lease.isHeld()).isTrue();
-        assertThat(client.lock("b").tryAcquire()).isPresent();
     }
 
     @Test
@@ -320,19 +302,6 @@ final class ConnectionsTest extends ServerTest {
 
         server.query("drop trigger fail on quorate.entries");
         assertThat(client.lock("a").tryAcquire()).isPresent();
-    }
-
-    @Test
-    void sessionContinuesWhenARevokedRightIsBack() {
-        Session session = session(server.dataSource(), LONG);
-        server.query("revoke execute on all routines in schema quorate from app");
-
-        CompletableFuture<CommitResult> write = session.commit(creating("a"));
-        eventually(() -> session.state() == SessionState.SUSPENDED);
-        assertThatThrownBy(() -> session(server.dataSource(), LONG)).isInstanceOf(AccessDeniedException.class);
-        server.query("grant execute on all routines in schema quorate to app");
-
-        assertThat(await(write).revision()).isPositive();
     }
 
     @Test

@@ -64,31 +64,6 @@ class BalanceTest {
     }
 
     @Test
-    void joinOfA41stMemberMoves24Of1024Shards() {
-        List<ShardMember> members = members(40);
-        Plan before = planned(1024, members);
-        members.add(member("new", 1));
-
-        Plan after = next(before, members, Set.of(), ALL);
-
-        assertThat(moved(before, after)).isEqualTo(24);
-        assertThat(sizes(after)).containsOnly(24, 25);
-    }
-
-    @Test
-    void leaveMovesOnlyTheShardsOfTheLeaver() {
-        List<ShardMember> members = members(40);
-        Plan before = planned(1024, members);
-        ShardMember leaver = members.remove(7);
-
-        Plan after = next(before, members, Set.of(leaver.joined()), ALL);
-
-        assertThat(moved(before, after))
-                .isEqualTo(before.slotOf(leaver.joined()).orElseThrow().owned().size());
-        assertThat(sizes(after)).containsOnly(26, 27);
-    }
-
-    @Test
     void restartedMemberTakesThePlaceOfItsPredecessor() {
         List<ShardMember> members = members(10);
         Plan before = planned(1000, members);

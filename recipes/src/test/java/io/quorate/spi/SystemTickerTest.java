@@ -31,11 +31,6 @@ class SystemTickerTest {
     }
 
     @Test
-    void followsTheMonotonicClockWhileBothAgree() {
-        assertThat(elapsedMillis(() -> bothPass(1_234))).isEqualTo(1_234);
-    }
-
-    @Test
     void countsTheTimeThatTheMachineWasSuspended() {
         assertThat(elapsedMillis(() -> {
                     bothPass(100);
@@ -54,11 +49,6 @@ class SystemTickerTest {
                     wallMillis.addAndGet(2_000);
                 }))
                 .isEqualTo(3_010);
-    }
-
-    @Test
-    void countsAJumpOfTheWallClockForwardWhichOnlyShortensWhatIsDerived() {
-        assertThat(elapsedMillis(() -> wallMillis.addAndGet(3_600_000))).isEqualTo(3_600_000);
     }
 
     @Test

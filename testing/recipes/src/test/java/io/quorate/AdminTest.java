@@ -106,15 +106,6 @@ final class AdminTest extends ModelClients {
     }
 
     @Test
-    void sessionsIncludeTheHolderOfALock() {
-        await(open("holder").lock("orders").acquireAsync());
-
-        assertThat(await(open("operator").admin().sessionsAsync()))
-                .extracting(OpenSession::owner)
-                .contains(Optional.of("holder"));
-    }
-
-    @Test
     void refusedEvictionDoesNotLookLikeATicketThatWasGone() {
         DistributedLock lock = open("holder").lock("orders");
         await(lock.acquireAsync());

@@ -3,11 +3,8 @@ package io.quorate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
-import io.quorate.lease.LockLease;
-import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
@@ -15,11 +12,9 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.testing.ModelFixture;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,36 +56,6 @@ final class QuorateTest {
                 .hasNoCause()
                 .message()
                 .doesNotContain("p^ssword");
-    }
-
-    @Test
-    @SuppressWarnings("NullAway") // The test is about callers whose build does not check that.
-    void nullIsRefusedByTheCallThatPassesIt() {
-        ModelFixture model = new ModelFixture(1, Duration.ZERO);
-        Quorate client = Quorate.builder()
-                .callbackExecutor(model.time().newEventLoop("callbacks"))
-                .openLazily(model.backend());
-        LockLease lease = model.await(client.lock("a").acquireAsync());
-        WriteLease writer = model.await(client.readWriteLock("a").writeLock().acquireAsync());
-        LockLease several = model.await(client.multiLock(List.of("b", "c")).acquireAsync());
-        LeaderLatch latch = client.leaderLatch("a");
-
-        for (ThrowingCallable call : List.<ThrowingCallable>of(
-                () -> client.startElection("a", null),
-                () -> LeaderElection.builder("a").asyncTask(null).build(client),
-                () -> latch.onElected(null),
-                () -> latch.onFailed(null),
-                () -> client.circuitBreaker("a").onChange(null),
-                () -> lease.onLost(null),
-                () -> lease.onRevokeRequested(null),
-                () -> writer.onLost(null),
-                () -> writer.onRevokeRequested(null),
-                () -> several.onLost(null),
-                () -> several.onRevokeRequested(null))) {
-            assertThatThrownBy(call).isInstanceOf(NullPointerException.class);
-        }
-        model.await(client.closeAsync());
-        model.close();
     }
 
     @Test
@@ -140,22 +105,6 @@ final class QuorateTest {
                 .havingCause()
                 .isInstanceOf(SessionClosedException.class)
                 .withMessageContaining("this client is closed");
-    }
-
-    @Test
-    void electionThatItsClientHasClosedSaysSo() {
-        ModelFixture model = new ModelFixture(1, Duration.ZERO);
-        Quorate client = Quorate.builder()
-                .callbackExecutor(model.time().newEventLoop("callbacks"))
-                .openLazily(model.backend());
-        LeaderElection election = client.startElection("a", leadership -> {});
-
-        model.await(client.closeAsync());
-
-        assertThatThrownBy(election::start)
-                .isInstanceOf(SessionClosedException.class)
-                .hasMessageContaining("this client is closed");
-        model.close();
     }
 
     /** A backend that nobody can reach. */

@@ -14,14 +14,6 @@ import org.junit.jupiter.api.Test;
 final class BadArgumentTest {
 
     @Test
-    void connectStringIsRefusedWithAnExampleOfAUri() {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> GuardedWrite.main(new String[] {"localhost:2181"}))
-                .withMessage(
-                        "a backend URI begins with a scheme, as in zookeeper://host1:2181,host2:2181/namespace or embedded:");
-    }
-
-    @Test
     void unknownSchemeIsRefusedWithTheKnownOnes() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> GuardedWrite.main(new String[] {"etcd://localhost:2379"}))

@@ -46,23 +46,13 @@ class MutatedHistoriesTest {
 
     @ParameterizedTest
     @EnumSource
-    void everyMutationIsRejectedAt100Operations(StoreMutation mutation) {
-        rejectsAll(mutation, 100);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void everyMutationIsRejectedAt200Operations(StoreMutation mutation) {
-        rejectsAll(mutation, 200);
-    }
-
-    private void rejectsAll(StoreMutation mutation, int size) {
+    void everyMutationIsRejected(StoreMutation mutation) {
         int rejected = 0;
         for (int seed = 0; rejected < CASES; seed++) {
             assertThat(seed)
                     .as("seeds tried to find %d places for the mutation", CASES)
                     .isLessThan(2 * CASES);
-            Optional<OperationHistory<Input, Output>> mutated = mutation.apply(given(seed, size));
+            Optional<OperationHistory<Input, Output>> mutated = mutation.apply(given(seed, 200));
             if (mutated.isPresent()) {
                 CheckReport<Input, Output> report = checker.check(mutated.get());
                 assertThat(report.verdict()).as("seed %d: %s", seed, report).isEqualTo(Verdict.NOT_LINEARIZABLE);

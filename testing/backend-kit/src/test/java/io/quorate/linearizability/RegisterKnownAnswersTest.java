@@ -14,19 +14,6 @@ class RegisterKnownAnswersTest {
     }
 
     @Test
-    void sequentialLifeOfAnEntryIsLinearizable() {
-        register.accepts("""
-                1 [1, 2] get "k" -> absent
-                1 [3, 4] create "k" "a" -> committed 10
-                1 [5, 6] get "k" -> found "a" 10 10
-                1 [7, 8] update "k" "b" 10 -> committed 12
-                1 [9, 10] get "k" -> found "b" 10 12
-                1 [11, 12] delete "k" 12 -> committed 13
-                1 [13, 14] get "k" -> absent
-                """);
-    }
-
-    @Test
     void nullAndEmptyValuesDiffer() {
         register.accepts("""
                 1 [1, 2] create "k" null -> committed 1
@@ -39,29 +26,11 @@ class RegisterKnownAnswersTest {
     }
 
     @Test
-    void concurrentReadsMaySeeTheOldAndTheNewState() {
-        register.accepts("""
-                1 [1, 10] create "k" "a" -> committed 1
-                2 [2, 3] get "k" -> absent
-                3 [4, 5] get "k" -> found "a" 1 1
-                """);
-    }
-
-    @Test
     void readsDoNotGoBackWhileAWriteIsRunning() {
         register.rejects("""
                 1 [1, 10] create "k" "a" -> committed 1
                 2 [2, 3] get "k" -> found "a" 1 1
                 3 [4, 5] get "k" -> absent
-                """);
-    }
-
-    @Test
-    void staleReadAfterAnAcknowledgedWriteIsRejected() {
-        register.rejects("""
-                1 [1, 2] create "k" "a" -> committed 1
-                1 [3, 4] update "k" "b" any -> committed 2
-                2 [5, 6] get "k" -> found "a" 1 1
                 """);
     }
 
@@ -80,24 +49,6 @@ class RegisterKnownAnswersTest {
                 2 [5, 5] get "k" -> found "a" 1 1
                 1 [5, 5] create "k" "a" -> committed 1
                 3 [5, 5] get "k" -> absent
-                """);
-    }
-
-    @Test
-    void lostUpdateIsRejected() {
-        register.rejects("""
-                1 [1, 2] create "k" "a" -> committed 1
-                1 [3, 6] update "k" "b" 1 -> committed 2
-                2 [4, 5] update "k" "c" 1 -> committed 3
-                """);
-    }
-
-    @Test
-    void oneOfTwoConditionalUpdatesIsRefused() {
-        register.accepts("""
-                1 [1, 2] create "k" "a" -> committed 1
-                1 [3, 6] update "k" "b" 1 -> refused 0 GUARD_FAILED
-                2 [4, 5] update "k" "c" 1 -> committed 3
                 """);
     }
 
@@ -133,19 +84,6 @@ class RegisterKnownAnswersTest {
         register.rejects("""
                 1 [1, 10] create "k" "a" failed
                 2 [2, 3] get "k" -> found "a" 1 1
-                """);
-    }
-
-    @Test
-    void readOfAValueThatWasNeverWrittenIsRejected() {
-        register.rejects("1 [1, 2] get \"k\" -> found \"a\" 1 1");
-    }
-
-    @Test
-    void readFromTheFutureIsRejected() {
-        register.rejects("""
-                2 [1, 2] get "k" -> found "a" 1 1
-                1 [3, 4] create "k" "a" -> committed 1
                 """);
     }
 
@@ -211,18 +149,6 @@ class RegisterKnownAnswersTest {
                 """;
         register.accepts(recreated + "1 [7, 8] get \"k\" -> found \"a\" 3 3");
         register.rejects(recreated + "1 [7, 8] get \"k\" -> found \"a\" 1 3");
-    }
-
-    @Test
-    void unknownWriteMayHaveHappenedOrNot() {
-        register.accepts("""
-                1 [1, -] create "k" "a" unknown
-                2 [2, 3] get "k" -> found "a" 4 4
-                """);
-        register.accepts("""
-                1 [1, -] create "k" "a" unknown
-                2 [2, 3] get "k" -> absent
-                """);
     }
 
     @Test

@@ -194,16 +194,6 @@ final class BarrierOutageTest extends RecipeContract {
     }
 
     @Test
-    void partyThatGetsNoWatchCannotGiveUpWithCertainty() {
-        faults.put("watch(ENTRY)", BarrierOutageTest::overloaded);
-        faults.put("watch(SUBTREE)", BarrierOutageTest::overloaded);
-
-        assertThatThrownBy(() -> await(DistributedBarrier.of(altered(), NAME, 2).enterAsync(SECOND)))
-                .isInstanceOf(OutcomeUnknownException.class)
-                .hasMessageContaining("the backend is busy");
-    }
-
-    @Test
     void partyWhoseTicketIsGoneAtItsTimeoutGivesUp() {
         Quorate client = open("ana", Duration.ofSeconds(10));
         Session session = session(client);

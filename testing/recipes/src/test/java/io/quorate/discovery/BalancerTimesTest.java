@@ -9,10 +9,8 @@ import io.quorate.discovery.ServiceBalancer.Pick;
 import io.quorate.discovery.ServiceBalancer.View;
 import io.quorate.discovery.ServiceSnapshot.Instance;
 import io.quorate.group.Membership;
+import io.quorate.recipe.ModelClients;
 import io.quorate.recipe.RecipeState;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import io.quorate.testing.RecipeContract;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -24,20 +22,13 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** For how long a balancer ejects an instance, and for how long it keeps one that has vanished. */
-final class BalancerTimesTest extends RecipeContract {
+final class BalancerTimesTest extends ModelClients {
 
     private static final String NAME = "payments";
     private static final Duration MOMENT = Duration.ofMillis(100);
 
-    private final ModelFixture model = new ModelFixture(1, Duration.ZERO);
-
     /** The instances by port. Closing one looks like a crash to callers. */
     private final Map<Integer, Membership> instances = new HashMap<>();
-
-    @Override
-    public BackendFixture newFixture() {
-        return model;
-    }
 
     @Test
     void successEndsTheCallAndShortensTheNextEjection() {
@@ -125,7 +116,7 @@ final class BalancerTimesTest extends RecipeContract {
 
     @Test
     void registrationReportsWhyItIsStillJoining() {
-        model.stopService();
+        fixture().stopService();
         ServiceRegistration registration =
                 ServiceRegistration.builder(NAME, new Endpoint("pay", 1)).start(openLazily("a"));
 
@@ -133,7 +124,7 @@ final class BalancerTimesTest extends RecipeContract {
         assertThat(registration.lastFailure()).containsInstanceOf(BackendUnavailableException.class);
         assertThat(registration.state()).isEqualTo(RecipeState.JOINING);
 
-        model.startService();
+        fixture().startService();
         eventually(() -> registration.registered().isPresent(), "it is registered");
         assertThat(registration.state()).isEqualTo(RecipeState.ACTIVE);
         assertThat(registration.lastFailure()).isEmpty();
@@ -194,6 +185,6 @@ final class BalancerTimesTest extends RecipeContract {
     }
 
     private void pass(Duration time) {
-        model.time().advance(time);
+        time().advance(time);
     }
 }

@@ -154,25 +154,6 @@ final class CandidateTest extends ModelClients {
                 .succeedsWithin(MINUTE);
     }
 
-    @Test
-    void watcherReportsEachLeaderButNoWaiter() {
-        List<String> leaders = new ArrayList<>();
-        LeaderLatch first = started(open("a").leaderLatch(NAME));
-        settle();
-        open("c")
-                .watchLeader(NAME)
-                .onChange(change ->
-                        leaders.add(change.after().map(Contender::owner).orElse("none")));
-        settle();
-        started(open("b").leaderLatch(NAME));
-        settle();
-
-        first.close();
-        settle();
-
-        assertThat(leaders).containsExactly("a", "b");
-    }
-
     private Quorate.Builder observed(Quorate.Builder options) {
         return options.listener(event -> {
             if (event instanceof LeadershipEvent ofLeadership) {

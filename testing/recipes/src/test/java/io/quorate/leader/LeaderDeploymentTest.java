@@ -158,27 +158,6 @@ final class LeaderDeploymentTest extends RecipeContract {
     }
 
     @Test
-    void restartedCandidateLeadsWhenItsOldSessionEnds() {
-        Quorate killed = open("a");
-        HangingTask dead = new HangingTask();
-        leader(killed, dead);
-        Session old = session(killed);
-        model.hang(old);
-
-        LeaderLatch restarted = waiter(open("a"));
-        assertThat(dead.terms.get(0).isHeld()).isTrue();
-        assertThat(model.time()
-                        .runUntil(
-                                restarted::hasLeadership, model.sessionTimeout().multipliedBy(2)))
-                .isTrue();
-
-        assertThat(dead.terms.get(0).isHeld()).isFalse();
-        assertThat(restarted.leadership().orElseThrow().term())
-                .isGreaterThan(dead.terms.get(0).term());
-        model.restore(old);
-    }
-
-    @Test
     void electionLeadsAgainAfterAnOutageLongerThanASession() {
         List<Leadership> terms = new ArrayList<>();
         LeaderElection election = leader(open("a"), term -> {

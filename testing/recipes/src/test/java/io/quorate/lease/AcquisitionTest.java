@@ -8,11 +8,7 @@ import io.quorate.SessionClosedException;
 import io.quorate.client.ScriptedSession;
 import io.quorate.client.TestContext;
 import io.quorate.lease.Lease.SuspensionPolicy;
-import io.quorate.spi.Backend;
-import io.quorate.spi.BackendView;
-import io.quorate.spi.Capabilities;
 import io.quorate.spi.Read;
-import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
 import java.time.Duration;
@@ -163,7 +159,9 @@ final class AcquisitionTest {
 
     private Acquisition<String> acquisition(boolean onlyAtOnce, Executor callbacks) {
         return new Acquisition<>(
-                TestContext.on(new OneSession(), SessionOptions.builder("a").build()),
+                TestContext.on(
+                        new OneSession(session, () -> CompletableFuture.completedFuture(session)),
+                        SessionOptions.builder("a").build()),
                 new TicketSpec(
                         "orders",
                         "a lock",
@@ -177,26 +175,5 @@ final class AcquisitionTest {
                 callbacks,
                 WaitQueue.Observer.NONE,
                 ownerships -> ownerships.isPresent() ? "granted" : "nothing");
-    }
-
-    private final class OneSession implements Backend {
-
-        @Override
-        public CompletableFuture<Session> open(SessionOptions options) {
-            return CompletableFuture.completedFuture(session);
-        }
-
-        @Override
-        public Capabilities capabilities() {
-            return session.capabilities();
-        }
-
-        @Override
-        public CompletableFuture<BackendView> describe() {
-            throw new UnsupportedOperationException("not in the script");
-        }
-
-        @Override
-        public void close() {}
     }
 }

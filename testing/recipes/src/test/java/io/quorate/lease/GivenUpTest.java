@@ -11,9 +11,6 @@ import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.GrantRule.Decision;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.recipe.RecipeContext;
-import io.quorate.spi.Backend;
-import io.quorate.spi.BackendView;
-import io.quorate.spi.Capabilities;
 import io.quorate.spi.Listing;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Session;
@@ -42,8 +39,8 @@ final class GivenUpTest {
 
     private final ScriptedSession session = new ScriptedSession();
     private CompletableFuture<Session> opened = CompletableFuture.completedFuture(session);
-    private final RecipeContext context =
-            TestContext.on(new OneSession(), SessionOptions.builder("a").build());
+    private final RecipeContext context = TestContext.on(
+            new OneSession(session, () -> opened), SessionOptions.builder("a").build());
     private final List<WeakReference<?>> traces = new ArrayList<>();
 
     @AfterEach
@@ -194,26 +191,5 @@ final class GivenUpTest {
 
     private LeaderLatch newLatch() {
         return LeaderLatch.builder("orders").build(context);
-    }
-
-    private final class OneSession implements Backend {
-
-        @Override
-        public CompletableFuture<Session> open(SessionOptions options) {
-            return opened;
-        }
-
-        @Override
-        public Capabilities capabilities() {
-            return session.capabilities();
-        }
-
-        @Override
-        public CompletableFuture<BackendView> describe() {
-            throw new UnsupportedOperationException("not in the script");
-        }
-
-        @Override
-        public void close() {}
     }
 }

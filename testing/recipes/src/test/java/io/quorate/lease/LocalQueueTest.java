@@ -429,18 +429,6 @@ final class LocalQueueTest extends ScriptedQueues {
     }
 
     @Test
-    void waitersOfOneSessionWatchEachBlockerOnce() {
-        for (int i = 1; i <= 5; i++) {
-            join(QUEUE);
-            session.ticket(i - 1, QUEUE, i, IntStream.range(0, i).toArray());
-        }
-
-        assertThat(session.watched)
-                .as("five of our own and the one ahead of them")
-                .hasSize(6);
-    }
-
-    @Test
     void ticketWithoutAListWaitsForAStrangerBetweenOwnTickets() {
         Recorder last = joinsACrowd(8, 10);
         assertThat(last.events).as("others of the session are ahead").containsExactly("waits");

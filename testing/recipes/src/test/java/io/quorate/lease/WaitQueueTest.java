@@ -8,16 +8,14 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
 import io.quorate.lease.GrantRule.Decision;
+import io.quorate.recipe.ModelClients;
 import io.quorate.spi.Session;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the parts of the API that only a user's recipe reaches. The contracts of the locks test the rest. */
-final class WaitQueueTest extends RecipeContract {
+final class WaitQueueTest extends ModelClients {
 
     private static final Key ROOT = Key.of("/rooms");
     private static final Key QUEUE = ROOT.child("blue");
@@ -28,11 +26,6 @@ final class WaitQueueTest extends RecipeContract {
             .reduce((earlier, later) -> later)
             .map(blocker -> Decision.blockedBy(List.of(blocker)))
             .orElse(Decision.granted());
-
-    @Override
-    public BackendFixture newFixture() {
-        return new ModelFixture(1, Duration.ZERO);
-    }
 
     @Test
     void ownRuleDecidesByTheLabelsForGrantsAndViews() {

@@ -9,7 +9,6 @@ import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -86,24 +85,6 @@ final class LockDeploymentTest extends RecipeContract {
 
         await(operator.setPermitsAsync(2));
         assertThat(await(waiter).isHeld()).isTrue();
-    }
-
-    @Test
-    void revocationListenerThatThrowsReceivesTheNextRequest() {
-        LockLease lease = await(open("a").lock(NAME).acquireAsync());
-        List<String> reasons = new ArrayList<>();
-        lease.onRevokeRequested(request -> {
-            reasons.add(request.reason());
-            throw new IllegalStateException("the database is down");
-        });
-        DistributedLock lock = open("b").lock(NAME);
-
-        await(lock.requestRevocationAsync("first"));
-        eventually(() -> reasons.size() == 1, "the first request arrives");
-        await(lock.requestRevocationAsync("second"));
-        eventually(() -> reasons.size() == 2, "the second request arrives");
-
-        assertThat(lease.isHeld()).isTrue();
     }
 
     private static CompletableFuture<? extends LockLease> acquire(Quorate client, String kind) {

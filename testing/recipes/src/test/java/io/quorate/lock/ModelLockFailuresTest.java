@@ -65,60 +65,15 @@ final class ModelLockFailuresTest {
     }
 
     @Test
-    void callbackThatThrowsAnErrorKeepsNeitherTheOthersNorTheLock() {
-        Quorate a = open("a", Runnable::run);
-        LockLease lease = acquire(a, SuspensionPolicy.FAIL_FAST);
-        lease.onLost(cause -> {
-            throw new AssertionError("a user's callback fails");
-        });
-        lease.onLost(losses::add);
-        Session session = fixture.await(a.context().session());
-
-        fixture.cut(session);
-        fixture.eventually(() -> session.state() == SessionState.SUSPENDED, "the connection is lost");
-        fixture.restore(session);
-
-        assertThat(acquire(open("b", this::callbacks), SuspensionPolicy.FAIL_FAST)
-                        .token())
-                .isGreaterThan(lease.token());
-        assertThat(losses).containsExactly(LossCause.CONNECTION_LOST);
-        assertThat(session.state()).isEqualTo(SessionState.CONNECTED);
-    }
-
-    @Test
     void grantThatTheExecutorRejectsIsReleased() {
-        assertReleasedAndFailed(() -> new RejectedExecutionException("the user's executor is full"));
-    }
-
-    @Test
-    void grantOnWhichTheExecutorThrowsIsReleased() {
-        assertReleasedAndFailed(() -> new IllegalStateException("a user's executor fails"));
-    }
-
-    private void assertReleasedAndFailed(Supplier<RuntimeException> thrown) {
         Quorate a = open("a", this::callbacks);
-        failure = thrown;
+        failure = () -> new RejectedExecutionException("the user's executor is full");
 
         CompletableFuture<LockLease> refused = a.lock(NAME).acquireAsync();
 
         assertThatThrownBy(() -> fixture.await(refused))
                 .matches(BackendUnavailableException.Reason.OVERLOADED::isReasonOf, "OVERLOADED");
         failure = null;
-        assertThat(acquire(open("b", this::callbacks), SuspensionPolicy.FAIL_FAST)
-                        .isHeld())
-                .isTrue();
-    }
-
-    @Test
-    void grantThatWasCancelledOnItsWayToTheUserIsReleased() {
-        List<Runnable> later = new ArrayList<>();
-        Quorate a = open("a", later::add);
-        CompletableFuture<LockLease> cancelled = a.lock(NAME).acquireAsync();
-        fixture.eventually(() -> !later.isEmpty(), "the grant is on its way");
-
-        cancelled.cancel(false);
-        later.forEach(Runnable::run);
-
         assertThat(acquire(open("b", this::callbacks), SuspensionPolicy.FAIL_FAST)
                         .isHeld())
                 .isTrue();

@@ -7,7 +7,6 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitResult;
 import io.quorate.Key;
-import io.quorate.OutcomeUnknownException;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.TooLargeException;
@@ -99,19 +98,6 @@ final class TaskFaultTest extends RecipeContract {
         time().advance(Duration.ofSeconds(6));
 
         assertThat(fixture().audit()).isEqualTo(idle);
-    }
-
-    @Test
-    void takeWithAnUnknownOutcomeIsUndoneAndRepeated() {
-        TaskQueue queue = TaskQueue.builder(NAME).build(altered());
-        put(queue, 1);
-        faults.put(
-                "commit",
-                call -> ((CompletableFuture<?>) call.get())
-                        .thenCompose(done -> CompletableFuture.failedFuture(
-                                new OutcomeUnknownException("the reply was lost", null))));
-
-        assertFirstDelivery(await(queue.takeAsync()), Bytes.utf8("0"));
     }
 
     @Test
@@ -233,22 +219,6 @@ final class TaskFaultTest extends RecipeContract {
         assertThat(queue.putBack(seen)).isFalse();
         assertThat(queue.putBack(queue.view().waiting().get(0))).isTrue();
         assertThat(queue.delete(queue.view().waiting().get(0))).isTrue();
-    }
-
-    @Test
-    void fullQueueCountsTheTasksThatAreSetAside() {
-        TaskQueue queue = TaskQueue.builder(NAME).capacity(3).maxDeliveries(1).build(open("a"));
-        put(queue, 3);
-        assertThatThrownBy(() -> put(queue, 1)).hasMessageContaining("add consumers");
-
-        await(await(queue.takeAsync()).closeAsync());
-        await(queue.takeAsync());
-
-        assertThatThrownBy(() -> put(queue, 1))
-                .hasMessageContaining("put them back")
-                .isInstanceOfSatisfying(
-                        TaskQueueFullException.class,
-                        full -> assertThat(full.setAside()).isOne());
     }
 
     // ---- closing

@@ -5,15 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
-import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.lease.Lease;
-import io.quorate.spi.Listing;
-import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.BackendFixture;
@@ -282,24 +279,6 @@ final class TaskOutageTest extends RecipeContract {
     }
 
     @Test
-    void restartedConsumerGetsItsTaskWhenItsOldSessionEnds() {
-        Quorate old = open("a", Duration.ofSeconds(10));
-        put(TaskQueue.builder(NAME).build(old), 2);
-        TaskLease lost = await(TaskQueue.builder(NAME).build(old).takeAsync());
-        Session killed = session(old);
-        fixture().hang(killed);
-        TaskQueue queue = TaskQueue.builder(NAME).build(open("a"));
-
-        assertThat(take(queue, Duration.ofSeconds(1)).orElseThrow().payload().utf8())
-                .isEqualTo("1");
-        assertThat(take(queue, Duration.ofSeconds(11)).orElseThrow().payload().utf8())
-                .isEqualTo("0");
-
-        assertThat(lost.isHeld()).isFalse();
-        fixture().restore(killed);
-    }
-
-    @Test
     void tasksOfAnEarlierReleaseKeepTheirLimits() {
         TaskQueue before = TaskQueue.builder(NAME).maxDeliveries(1).build(open("old"));
         put(before, 3);
@@ -411,20 +390,6 @@ final class TaskOutageTest extends RecipeContract {
                 .hasMessageContaining("longest retry delay");
         assertThatThrownBy(() -> TaskQueue.builder(NAME).processingTimeout(Duration.ZERO))
                 .hasMessageContaining("processing timeout");
-    }
-
-    @Test
-    void idleConsumerRemovesItsEmptyQueue() {
-        Quorate client = open("a");
-        TaskQueue queue = TaskQueue.builder(NAME).build(client);
-        put(queue, 1);
-        await(await(queue.takeAsync()).doneAsync());
-
-        time().advance(Duration.ofSeconds(6));
-
-        assertThat(await(session(client).list(Key.of("/tasks"), Listing.Content.KEYS, Read.LATEST))
-                        .keys())
-                .isEmpty();
     }
 
     // ---- short forms

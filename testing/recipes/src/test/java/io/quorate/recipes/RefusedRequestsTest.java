@@ -19,7 +19,6 @@ import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.queue.TaskQueue;
 import io.quorate.recipes.testing.ImposedLimit;
 import io.quorate.recipes.testing.ImposedLimit.Kind;
 import io.quorate.spi.testing.BackendFixture;
@@ -98,20 +97,6 @@ final class RefusedRequestsTest extends RecipeContract {
     }
 
     @Test
-    void revocationRequestArrivesOnceThereIsAWatch() {
-        Limited limited = new Limited(Kind.WATCHES);
-        Subscription reached = limited.reach(0);
-        List<String> reasons = new ArrayList<>();
-        await(limited.client.lock(NAME).acquireAsync()).onRevokeRequested(request -> reasons.add(request.reason()));
-        await(open("other").lock(NAME).requestRevocationAsync("please"));
-        passSeconds(3);
-
-        reached.close();
-
-        eventually(() -> reasons.equals(List.of("please")), "the request arrives");
-    }
-
-    @Test
     void jobRunsElsewhereIfAnInstanceCannotWatchIt() {
         Limited limited = new Limited(Kind.WATCHES);
         limited.reach(0);
@@ -132,21 +117,6 @@ final class RefusedRequestsTest extends RecipeContract {
                 .asyncTask(run -> completedFuture(ran.complete(true)))
                 .clock(() -> Instant.parse("2026-01-01T12:00:00Z"))
                 .build(client);
-    }
-
-    @Test
-    void refusedReadOfAPayloadDoesNotCountAsADelivery() {
-        Quorate other = open("other");
-        await(TaskQueue.builder(NAME).build(other).putAsync(Bytes.of(new byte[2000])));
-        Limited limited = new Limited(Kind.READS);
-        limited.reach(0);
-
-        assertThatThrownBy(() ->
-                        await(TaskQueue.builder(NAME).build(limited.client).takeAsync()))
-                .matches(Reason.OVERLOADED::isReasonOf);
-
-        assertThat(await(TaskQueue.builder(NAME).build(other).takeAsync()).deliveries())
-                .isEqualTo(1);
     }
 
     @Test

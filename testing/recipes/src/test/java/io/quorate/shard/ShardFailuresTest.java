@@ -2,9 +2,7 @@ package io.quorate.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import io.quorate.testing.RecipeContract;
+import io.quorate.recipe.ModelClients;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -14,15 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** When an instance declines a shard that fails, and for how long. */
-final class ShardFailuresTest extends RecipeContract {
+final class ShardFailuresTest extends ModelClients {
 
     private final Throwable cause = new IOException("the disk is full");
     private final Set<Integer> unserved = new HashSet<>();
-
-    @Override
-    public BackendFixture newFixture() {
-        return new ModelFixture(1, Duration.ZERO);
-    }
 
     @ParameterizedTest
     @CsvSource({"119, true", "120, false"})
@@ -107,6 +100,6 @@ final class ShardFailuresTest extends RecipeContract {
     }
 
     private void pass(int seconds) {
-        fixture().virtualTime().orElseThrow().advance(Duration.ofSeconds(seconds));
+        time().advance(Duration.ofSeconds(seconds));
     }
 }

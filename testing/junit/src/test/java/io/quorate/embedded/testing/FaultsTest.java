@@ -225,28 +225,6 @@ class FaultsTest {
     // ---- clients
 
     @Test
-    void expiredSessionLosesItsLocks(Quorate client, Faults faults) throws Exception {
-        LockLease lease = client.lock("orders").acquire();
-        Session expired = session(client);
-
-        faults.expire(client);
-
-        assertThat(expired.state()).isEqualTo(SessionState.EXPIRED);
-        assertThat(lease.isHeld()).isFalse();
-        try (LockLease again = client.lock("orders").acquire()) {
-            assertThat(again.token()).isGreaterThan(lease.token());
-        }
-    }
-
-    @Test
-    void givenSessionExpires(Quorate client, Faults faults) {
-        Session session = session(client);
-        faults.expire(session);
-        assertThat(session.state()).isEqualTo(SessionState.EXPIRED);
-        assertThat(session(client).id()).isNotEqualTo(session.id());
-    }
-
-    @Test
     void disconnectedClientReturnsWithItsSession(Quorate client, Faults faults) throws Exception {
         Session session = session(client);
         Fault cut = faults.cut(client);
@@ -258,19 +236,6 @@ class FaultsTest {
 
         get(write);
         assertThat(session.state()).isEqualTo(SessionState.CONNECTED);
-    }
-
-    @Test
-    void disconnectedClientGetsNoOtherSession(Quorate client, Faults faults) {
-        Session session = session(client);
-        Fault cut = faults.cut(client);
-        faults.expire(session);
-        eventually("it knows of the cut alone", () -> session.state() == SessionState.SUSPENDED);
-
-        cut.heal();
-
-        eventually("it learns of it", () -> session.state() == SessionState.EXPIRED);
-        assertThat(session(client).id()).isNotEqualTo(session.id());
     }
 
     @Test

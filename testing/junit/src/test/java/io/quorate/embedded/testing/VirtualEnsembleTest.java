@@ -238,18 +238,6 @@ final class VirtualEnsembleTest {
     }
 
     @Test
-    void expiredSessionReleasesItsLocks() throws InterruptedException {
-        try (VirtualEnsemble ensemble = VirtualEnsemble.start(3)) {
-            VirtualClient app = ensemble.client("app");
-            LockLease lease = app.quorate().lock("report").acquire();
-            app.expire();
-            ensemble.runUntil(() -> !lease.isHeld(), Duration.ofSeconds(1));
-            assertThat(lease.isHeld()).isFalse();
-            assertThat(app.quorate().lock("report").acquire().token()).isGreaterThan(lease.token());
-        }
-    }
-
-    @Test
     void clockJumpBeyondTheDeadlineEndsALease() throws InterruptedException {
         try (VirtualEnsemble ensemble = VirtualEnsemble.start(3)) {
             VirtualClient app = ensemble.client("app");

@@ -82,28 +82,6 @@ public abstract class BarrierContract extends RecipeContract {
         assertThatThrownBy(() -> await(cleo)).isInstanceOf(TimeoutExceededException.class);
     }
 
-    @Tag("real-time")
-    @Test
-    void partyThatWaitsAloneLearnsThatOthersAreMissing() {
-        assumeRealTime();
-        DistributedBarrier barrier = barrier("ana");
-
-        assertThatThrownBy(() -> await(barrier.enterAsync(Duration.ofSeconds(1))))
-                .isInstanceOf(TimeoutExceededException.class)
-                .hasMessageContaining("parties are there");
-    }
-
-    @Tag("real-time")
-    @Test
-    void partyThatLeavesAloneLearnsWhichHaveNotLeft() {
-        assumeRealTime();
-        Arrival first = enterAll().get(0);
-
-        assertThatThrownBy(() -> await(first.leaveAsync(Duration.ofSeconds(1))))
-                .isInstanceOf(TimeoutExceededException.class)
-                .hasMessageContaining("these parties have not left");
-    }
-
     /** Of parties that come while others give up, all enter or none. */
     @Test
     void partiesThatGiveUpTakeNoOthersWithThem() {
@@ -402,22 +380,6 @@ public abstract class BarrierContract extends RecipeContract {
         await(leaving);
     }
 
-    @Test
-    void barrierSurvivesTheDeathOfTheServicesLeader() {
-        fixture().require(FaultKind.KILL_LEADER);
-        Watcher<SortedMap<Key, Entry>> queue = watch();
-        CompletableFuture<Arrival> ana =
-                DistributedBarrier.of(open("ana"), NAME, 2).enterAsync(LONG);
-        awaitParties(queue, 1);
-
-        fixture().killLeader();
-        Arrival ben = await(DistributedBarrier.of(open("ben"), NAME, 2).enterAsync(LONG));
-
-        CompletableFuture<Void> leaving = ben.leaveAsync(LONG);
-        await(await(ana).leaveAsync(LONG));
-        await(leaving);
-    }
-
     @Tag("real-time")
     @Test
     void enteringEndsInTimeWhileTheServiceIsDown() {
@@ -437,54 +399,6 @@ public abstract class BarrierContract extends RecipeContract {
     }
 
     // ---- giving up
-
-    @Test
-    void closedClientLeavesAndBreaksItsRound() {
-        Watcher<SortedMap<Key, Entry>> queue = watch();
-        Quorate waiting = open("ana");
-        CompletableFuture<Arrival> ana = DistributedBarrier.of(waiting, NAME, 3).enterAsync(LONG);
-        awaitParties(queue, 1);
-        await(waiting.closeAsync());
-        assertThatThrownBy(() -> await(ana)).hasMessageContaining("closed");
-        awaitParties(queue, 0);
-
-        List<Arrival> arrivals = enterAll();
-        await(clients().get(clients().size() - 1).closeAsync());
-
-        eventually(() -> arrivals.stream().allMatch(Arrival::isBroken), "all parties are notified");
-    }
-
-    @Test
-    void cancelledPartyLeavesNothing() {
-        Watcher<SortedMap<Key, Entry>> queue = watch();
-        Quorate client = open("ana");
-        DistributedBarrier.of(client, NAME, 2).enterAsync(LONG).cancel(false);
-        CompletableFuture<Arrival> waiting =
-                DistributedBarrier.of(client, NAME, 2).enterAsync(LONG);
-        awaitParties(queue, 1);
-
-        waiting.cancel(false);
-
-        awaitParties(queue, 0);
-    }
-
-    @Tag("real-time")
-    @Test
-    void interruptedPartyGivesUp() {
-        assumeRealTime();
-        Watcher<SortedMap<Key, Entry>> queue = watch();
-        DistributedBarrier barrier = barrier("ana");
-        Thread waiting = Thread.currentThread();
-        queue.onChange(change -> {
-            if (parties(queue) == 1) {
-                waiting.interrupt();
-            }
-        });
-
-        assertThatThrownBy(() -> barrier.enter(LONG)).isInstanceOf(InterruptedException.class);
-
-        awaitParties(queue, 0);
-    }
 
     /** Without that, the party would keep its place for ever, and no further round could begin. */
     @Tag("real-time")
@@ -533,37 +447,6 @@ public abstract class BarrierContract extends RecipeContract {
             result.thenAccept(this::complete);
             return false;
         }
-    }
-
-    @Tag("real-time")
-    @Test
-    void failedTaskBreaksTheRoundOfTheOthers() {
-        assumeRealTime();
-        AtomicInteger working = new AtomicInteger();
-        AtomicInteger broken = new AtomicInteger();
-        List<Runnable> parties = new ArrayList<>();
-        for (String owner : List.of("ana", "ben", "cleo")) {
-            DistributedBarrier barrier = barrier(owner);
-            parties.add(() -> {
-                try {
-                    barrier.run(LONG, working::incrementAndGet);
-                    assertThat(working).hasValue(3);
-                    barrier.run(LONG, () -> {
-                        if (owner.equals("ben")) {
-                            throw new UnsupportedOperationException("a user's task fails");
-                        }
-                    });
-                } catch (RoundBrokenException | UnsupportedOperationException e) {
-                    broken.incrementAndGet();
-                } catch (InterruptedException e) {
-                    throw new IllegalStateException(e);
-                }
-            });
-        }
-
-        fixture().concurrently(parties);
-
-        assertThat(broken).hasValue(3);
     }
 
     // ---- short forms

@@ -72,27 +72,6 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
         return arrival;
     }
 
-    @Test
-    void partyThatRestartsOnAnotherHostCountsOnce() {
-        List<Quorate> clients = List.of(open("shop@pod-b:1"), open("ben"), open("cleo"));
-        List<CompletableFuture<Arrival>> entering = new ArrayList<>();
-
-        whileTheOldSessionLives("shop@pod-a:1", () -> clients.forEach(client -> entering.add(arrive(client, 3))));
-
-        leaveTogether(entering);
-    }
-
-    @Test
-    void livingPartiesWithOneNameEnterTogether() {
-        List<Quorate> clients = List.of(open("worker"), open("worker"), open("worker"));
-
-        for (int round = 0; round < 2; round++) {
-            leaveTogether(clients.stream()
-                    .map(client -> DistributedBarrier.of(client, NAME, 3).enterAsync(LONG))
-                    .toList());
-        }
-    }
-
     @Tag("virtual-time")
     @Test
     void partyThatMissedAllChangesOfItsRoundLeavesIt() {

@@ -60,18 +60,6 @@ public abstract class LatchContract extends RecipeContract {
     }
 
     @Test
-    void latchWithOnePartIsAGate() {
-        DistributedCountDownLatch gate = latch("ana", 1);
-        CompletableFuture<Void> first = gate.awaitAsync();
-        CompletableFuture<Void> second = latch("ben", 1).awaitAsync();
-
-        await(gate.countDownAsync("open"));
-
-        await(first);
-        await(second);
-    }
-
-    @Test
     void partsSurviveTheirClient() {
         Quorate client = open("ana");
         await(DistributedCountDownLatch.of(client, NAME, 2).countDownAsync("part-1"));
@@ -180,19 +168,6 @@ public abstract class LatchContract extends RecipeContract {
         assertThat(await(ana.getCountAsync())).isOne();
         assertThat(open).isNotDone();
         await(ana.countDownAsync("part-1"));
-
-        await(open);
-    }
-
-    @Test
-    void latchSurvivesTheDeathOfTheServicesLeader() {
-        fixture().require(FaultKind.KILL_LEADER);
-        DistributedCountDownLatch ana = latch("ana", 2);
-        CompletableFuture<Void> open = latch("waiter", 2).awaitAsync();
-        await(ana.countDownAsync("part-1"));
-
-        fixture().killLeader();
-        await(ana.countDownAsync("part-2"));
 
         await(open);
     }

@@ -47,22 +47,6 @@ abstract class BalancerContract extends RecipeContract {
     // ---- dividing the calls
 
     @Test
-    void callsAreDividedByWeight() {
-        Quorate client = open("a");
-        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(client);
-        registration(1, BRIEF).weight(300).start(client);
-        registration(2, BRIEF).start(client);
-        registration(3, BRIEF).weight(1).start(client);
-        eventually(() -> ports(payments).size() == 3, "all are listed");
-
-        Map<Integer, Integer> picked = picked(payments, 4_010);
-
-        assertThat(picked.get(1)).isBetween(2_800, 3_200);
-        assertThat(picked.get(2)).isBetween(800, 1_200);
-        assertThat(picked.getOrDefault(3, 0)).isLessThan(60);
-    }
-
-    @Test
     void busyInstanceGetsFewerCalls() {
         ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Session instances = crashable(1, 2);

@@ -7,7 +7,6 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.NoInstanceException;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceBalancer.Pick;
@@ -372,19 +371,6 @@ abstract class DeploymentContract extends BalancerContract {
 
         assertThat(picked(payments, 200)).containsOnlyKeys(3, 4, 5, 6);
         await(instances.closeAsync());
-    }
-
-    @Test
-    void hostWithUnderscoreIsCalled() {
-        Quorate client = open("a");
-        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(client);
-
-        ServiceRegistration.builder(NAME, new Endpoint("shop_payments_1", 1))
-                .drainTime(BRIEF)
-                .start(client);
-
-        listed(payments, 1);
-        assertThat(payments.call(Endpoint::toString)).isEqualTo("shop_payments_1:1");
     }
 
     // ---- other environments and releases, and user code

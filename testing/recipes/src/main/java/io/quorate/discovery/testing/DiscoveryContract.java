@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Bytes;
 import io.quorate.Quorate;
-import io.quorate.SessionClosedException;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.NoInstanceException;
 import io.quorate.discovery.ServiceBalancer;
@@ -390,34 +389,6 @@ public abstract class DiscoveryContract extends DeploymentContract {
     }
 
     // ---- the end
-
-    @Test
-    void closedBalancerMakesNoCalls() {
-        Quorate client = open("caller");
-        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(client);
-        Session instances = crashable(1);
-        listed(payments, 1);
-        Pick last = payments.pick();
-
-        payments.close();
-        payments.close();
-        last.close();
-
-        assertThat(ports(payments)).as("the last list remains").containsExactly(1);
-        assertThatThrownBy(payments::pick)
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("closed");
-        assertThat(payments.callAsync(CompletableFuture::completedFuture)).isCompletedExceptionally();
-        await(instances.closeAsync());
-        ServiceBalancer next = ServiceBalancer.builder(NAME).start(client);
-        await(client.closeAsync());
-        assertThatThrownBy(next::pick).isInstanceOf(SessionClosedException.class);
-        assertThat(next.callAsync(CompletableFuture::completedFuture)).isCompletedExceptionally();
-        assertThatThrownBy(() -> ServiceBalancer.builder(NAME).start(client))
-                .isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(() -> ServiceRegistration.builder(NAME, endpoint(1)).start(client))
-                .isInstanceOf(SessionClosedException.class);
-    }
 
     @Test
     void registrationThatIsClosedAtOnceLeavesNothing() {

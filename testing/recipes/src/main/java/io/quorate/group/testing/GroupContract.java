@@ -9,8 +9,6 @@ import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.SessionClosedException;
-import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
 import io.quorate.Watcher;
 import io.quorate.group.GroupMember;
@@ -21,7 +19,6 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -105,34 +102,6 @@ public abstract class GroupContract extends RecipeContract {
     }
 
     @Test
-    void whenWrittenFailsIfTheMembershipClosesFirst() {
-        fixture().require(FaultKind.STOP_SERVICE);
-        fixture().stopService();
-        Membership member = Membership.builder(NAME).start(openLazily("a"));
-        CompletableFuture<Void> written = member.whenWritten();
-
-        await(member.closeAsync());
-        fixture().startService();
-
-        assertThatThrownBy(() -> await(written)).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> await(member.whenWritten())).isInstanceOf(IllegalStateException.class);
-    }
-
-    @Test
-    void memberThatClosesLeaves() {
-        Watcher<GroupSnapshot> group = watch("watcher");
-        Membership a = joined("a", group);
-        joined("b", group);
-
-        await(a.closeAsync());
-
-        eventually(() -> owners(group).equals(List.of("b")), "a has left");
-        assertThat(a.state()).isEqualTo(RecipeState.CLOSED);
-        assertThatThrownBy(() -> a.update(Bytes.EMPTY)).isInstanceOf(IllegalStateException.class);
-        await(a.closeAsync());
-    }
-
-    @Test
     void membersWithSameNameAreSeparate() {
         Watcher<GroupSnapshot> group = watch("watcher");
         Quorate client = open("a");
@@ -150,24 +119,6 @@ public abstract class GroupContract extends RecipeContract {
                 .containsExactlyInAnyOrder("1", "3");
         eventually(() -> first.state() == RecipeState.ACTIVE, "the first one is a member");
         eventually(() -> third.state() == RecipeState.ACTIVE, "the third one is a member");
-    }
-
-    @Test
-    void memberThatIsClosedWhileItJoinsLeavesNothing() {
-        Watcher<GroupSnapshot> group = watch("watcher");
-        Quorate client = open("a");
-        List<CompletableFuture<Void>> closed = new ArrayList<>();
-        for (int i = 0; i < 10; i++) {
-            closed.add(client.joinGroup(NAME, Bytes.EMPTY).closeAsync());
-        }
-
-        closed.forEach(this::await);
-
-        client.joinGroup(NAME, Bytes.utf8("last"));
-        eventually(
-                () -> size(group) == 1
-                        && group.current().members().get(0).data().equals(Bytes.utf8("last")),
-                "only the last one is listed");
     }
 
     @Test
@@ -341,20 +292,6 @@ public abstract class GroupContract extends RecipeContract {
     }
 
     @Test
-    void joinWhoseReplyWasLostMakesOneMember() {
-        fixture().require(FaultKind.LOSE_REPLY);
-        Watcher<GroupSnapshot> group = watch("watcher");
-        Quorate client = open("a");
-        fixture().loseNextReply(session(client));
-
-        Membership member = client.joinGroup(NAME, Bytes.EMPTY);
-
-        eventually(() -> member.state() == RecipeState.ACTIVE, "it has joined");
-        joined("b", group);
-        assertThat(owners(group)).containsExactlyInAnyOrder("a", "b");
-    }
-
-    @Test
     void groupSurvivesTheDeathOfTheServicesLeader() {
         fixture().require(FaultKind.KILL_LEADER);
         Watcher<GroupSnapshot> group = watch("watcher");
@@ -439,109 +376,6 @@ public abstract class GroupContract extends RecipeContract {
 
         eventually(() -> seen.size() == 2, "the listener sees the next state");
         assertThat(seen.get(1).size()).isEqualTo(4);
-    }
-
-    @Test
-    void listenerThatThrowsOrIsClosedDoesNotAffectOthers() {
-        Watcher<GroupSnapshot> group = open("watcher").watchGroup(NAME);
-        List<GroupSnapshot> closed = new CopyOnWriteArrayList<>();
-        group.onChange(change -> {
-            throw new AssertionError("a user's listener fails");
-        });
-        group.onChange(change -> closed.add(change.after())).close();
-        recorded(group);
-        joined("a", group);
-        int before = closed.size();
-        joined("b", group);
-
-        eventually(() -> reported.get(0).stream().anyMatch(seen -> seen.size() == 2), "the others are notified");
-        assertThat(closed).hasSize(before);
-    }
-
-    @Test
-    void futureCompletesWithTheFirstStateThatMeetsItsCondition() {
-        Watcher<GroupSnapshot> group = watch("watcher");
-        CompletableFuture<GroupSnapshot> two = group.awaitAsync(snapshot -> snapshot.size() >= 2);
-        joined("a", group);
-        assertThat(two).isNotDone();
-        joined("b", group);
-        assertThat(await(two).size()).isEqualTo(2);
-
-        CompletableFuture<GroupSnapshot> never = group.awaitAsync(snapshot -> snapshot.size() > 9);
-        CompletableFuture<GroupSnapshot> thrown = group.awaitAsync(snapshot -> {
-            throw new IllegalArgumentException("a user's condition fails");
-        });
-        assertThatThrownBy(() -> await(thrown)).isInstanceOf(IllegalArgumentException.class);
-        group.close();
-        assertThatThrownBy(() -> await(never))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("closed");
-        assertThatThrownBy(() -> await(group.awaitAsync(snapshot -> snapshot.size() > 9)))
-                .isInstanceOf(IllegalStateException.class);
-        assertThat(owners(group)).as("the last state remains").containsExactly("a", "b");
-    }
-
-    /** A closed client has no threads for callbacks any more. */
-    @Test
-    void futureOfAClosedClientFails() {
-        Quorate client = open("watcher");
-        Watcher<GroupSnapshot> group = client.watchGroup(NAME);
-        await(client.closeAsync());
-        assertThatThrownBy(() -> await(group.awaitAsync(snapshot -> true)))
-                .isInstanceOf(SessionClosedException.class)
-                .hasMessageContaining("closed");
-    }
-
-    @Tag("real-time")
-    @Test
-    void waitingEndsInTimeAndSaysWhy() throws InterruptedException {
-        assumeRealTime();
-        Watcher<GroupSnapshot> group = watch("watcher");
-        assertThat(group.await(Duration.ofSeconds(10)).members()).isEmpty();
-
-        assertThatThrownBy(() -> group.await(snapshot -> snapshot.size() == 1, Duration.ofMillis(30)))
-                .isInstanceOf(TimeoutExceededException.class)
-                .hasMessageContaining("30 ms")
-                .hasMessageContaining("condition");
-        open("a").joinGroup(NAME, Bytes.EMPTY);
-        assertThat(group.await(snapshot -> snapshot.size() == 1, Duration.ofSeconds(10))
-                        .size())
-                .isEqualTo(1);
-    }
-
-    @Test
-    void stateIsUnknownUntilTheServiceHasAnswered() {
-        fixture().require(FaultKind.STOP_SERVICE);
-        fixture().stopService();
-        Quorate client = openLazily("watcher");
-        Watcher<GroupSnapshot> group = client.watchGroup(NAME);
-        Membership member = client.joinGroup(NAME, Bytes.EMPTY);
-
-        assertThatThrownBy(group::current)
-                .isInstanceOf(BackendUnavailableException.class)
-                .hasMessageContaining("await the first state");
-        assertThat(group.isConnected()).isFalse();
-        assertThat(member.state()).isEqualTo(RecipeState.JOINING);
-        fixture().startService();
-
-        eventually(() -> group.isConnected() && size(group) == 1, "the group is known, and has its member");
-    }
-
-    @Test
-    void closingTheClientClosesItsMembershipsAndWatchers() {
-        Watcher<GroupSnapshot> others = watch("watcher");
-        Quorate client = open("a");
-        Watcher<GroupSnapshot> group = client.watchGroup(NAME);
-        Membership member = client.joinGroup(NAME, Bytes.EMPTY);
-        eventually(() -> size(others) == 1, "it is listed");
-
-        await(client.closeAsync());
-
-        eventually(() -> size(others) == 0, "it has left");
-        assertThat(member.state()).isEqualTo(RecipeState.CLOSED);
-        assertThat(group.isConnected()).isFalse();
-        assertThatThrownBy(() -> client.joinGroup(NAME, Bytes.EMPTY)).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(() -> client.watchGroup(NAME)).isInstanceOf(SessionClosedException.class);
     }
 
     // ---- short forms

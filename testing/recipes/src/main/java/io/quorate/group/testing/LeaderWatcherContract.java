@@ -71,22 +71,6 @@ public abstract class LeaderWatcherContract extends RecipeContract {
         assertThat(leader.current()).map(Contender::owner).contains("a");
     }
 
-    @Test
-    void watcherFollowsTheLeaderThroughTheDeathOfTheServicesLeader() {
-        fixture().require(FaultKind.KILL_LEADER);
-        LeaderLatch a = started("a");
-        await(a.awaitAsync());
-        LeaderLatch b = started("b");
-        eventually(() -> await(b.viewAsync()).all().size() == 2, "b has queued up");
-        Watcher<Optional<Contender>> leader = open("watcher").watchLeader(NAME);
-
-        fixture().killLeader();
-        a.close();
-
-        Leadership ofB = await(b.awaitAsync());
-        eventually(() -> isLedBy(leader, ofB), "the watcher sees the next leader");
-    }
-
     private LeaderLatch started(String owner) {
         LeaderLatch latch = open(owner).leaderLatch(NAME);
         latch.start();

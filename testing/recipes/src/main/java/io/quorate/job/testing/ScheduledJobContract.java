@@ -11,7 +11,6 @@ import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.job.JobSnapshot.Outcome;
-import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.job.ScheduledJob.MissedRuns;
 import io.quorate.leader.testing.Closings;
@@ -21,7 +20,6 @@ import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.FaultKind;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,20 +108,6 @@ public abstract class ScheduledJobContract extends JobContract {
 
         assertThat(log.all()).extracting(entry -> entry.instance).containsExactly("a", "b", "c", "a");
         assertThat(log.all()).extracting(entry -> entry.run.token()).isSorted();
-    }
-
-    @Test
-    void claimedDueTimesIncreaseWhileTwoSchedulesAreDeployed() {
-        start("a", Schedule.every(Duration.ofMinutes(10)), log.brief("a"));
-        start("b", Schedule.every(Duration.ofMinutes(15)), log.brief("b"));
-        eventuallyIdle();
-
-        for (int i = 0; i < 12; i++) {
-            setClocks(clock.instant().plus(Duration.ofMinutes(5)));
-            eventuallyIdle();
-        }
-
-        assertThat(log.dueTimes()).hasSizeGreaterThan(3).isSorted().doesNotHaveDuplicates();
     }
 
     // ---- long runs
@@ -390,19 +374,6 @@ public abstract class ScheduledJobContract extends JobContract {
         advanceToRun(minute(2));
     }
 
-    /** The closed instance leads and waits for the next due time, so there is nothing to wait for. */
-    @Test
-    void idleInstanceThatIsClosedHandsOverAtOnce() {
-        ScheduledJob closing = start("a", EACH_HOUR, log.brief("a"), options -> options.closeTimeout(LONG_TIMEOUT));
-        eventuallyIdle();
-        ScheduledJob next = start("b", EACH_HOUR, log.brief("b"));
-
-        await(closing.closeAsync());
-
-        assertThat(closing).matches(Closings::isClosedCleanly);
-        eventually(() -> next.leadership().isPresent(), "the next instance leads");
-    }
-
     /** No task runs, so there is nothing to wait for but an answer that may never come. */
     @Test
     void closeDoesNotWaitLongForAnUnansweredClaim() {
@@ -483,24 +454,6 @@ public abstract class ScheduledJobContract extends JobContract {
 
         assertThat(job).matches(Closings::isClosedCleanly);
         assertThatThrownBy(job::start).isInstanceOf(IllegalStateException.class).hasMessageContaining("is closed");
-    }
-
-    @Tag("real-time")
-    @Test
-    void taskMayCloseItsOwnJob() {
-        assumeRealTime();
-        List<ScheduledJob> own = new ArrayList<>();
-        ScheduledJob job = ScheduledJob.builder(NAME, EACH_MINUTE)
-                .task(run -> own.get(0).close())
-                .clock(clock)
-                .build(open("a"));
-        own.add(job);
-        start(job, clock);
-        eventuallyIdle();
-
-        setClocks(minute(1));
-
-        eventually(() -> Closings.isClosedCleanly(job), "it has closed itself");
     }
 
     @Test

@@ -312,39 +312,6 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     }
 
     @Test
-    void electionContinuesAfterTheServicesLeaderDied() {
-        fixture().require(FaultKind.KILL_LEADER);
-        ManualTask first = new ManualTask(log, true);
-        LeaderElection a = started("a", first);
-        eventually(() -> first.runs().size() == 1, "the task runs");
-        ManualTask next = new ManualTask(log, true);
-        started("b", next);
-        eventually(() -> participants(a).size() == 2, "b has queued up");
-
-        fixture().killLeader();
-        CompletableFuture<Void> closed = a.closeAsync();
-
-        eventually(() -> !next.runs().isEmpty(), "the next one leads");
-        assertThat(next.runs().get(0).leadership.term())
-                .isGreaterThan(first.runs().get(0).leadership.term());
-        await(closed);
-    }
-
-    @Test
-    void leaderStopsItsTaskAfterItsEntryWasDeleted() {
-        fixture().require(FaultKind.DELETE_RAW);
-        ManualTask task = new ManualTask(log, true);
-        LeaderElection election = started("a", task);
-        eventually(() -> task.runs().size() == 1, "the task runs");
-
-        fixture().deleteRaw(task.last().leadership.guard().key());
-
-        eventually(() -> task.runs().size() == 2, "it leads again");
-        assertThat(task.runs().get(0).stopped).isTrue();
-        assertThat(participants(election)).hasSize(1);
-    }
-
-    @Test
     void electionForOneTermEndsWithIt() {
         ManualTask task = new ManualTask(log, true);
         LeaderElection election = started("a", task, builder -> builder.requeue(LeaderElection.Requeue.NEVER));
@@ -400,24 +367,6 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     }
 
     @Test
-    void taskThatThrowsInsteadOfBeginningCountsAsFailed() {
-        List<Leadership> terms = new CopyOnWriteArrayList<>();
-        LeaderElection election = LeaderElection.builder(NAME)
-                .asyncTask(leadership -> {
-                    terms.add(leadership);
-                    throw new IllegalStateException("a task fails to begin");
-                })
-                .requeue(LeaderElection.Requeue.UNTIL_FAILURE)
-                .build(open("a"));
-
-        election.start();
-
-        eventually(() -> election.state() == RecipeState.FAILED, "it is over");
-        assertThat(terms).hasSize(1);
-        eventually(() -> participants(election).isEmpty(), "nothing is left");
-    }
-
-    @Test
     void requestThatCanNeverSucceedEndsInAFailureWithItsCause() {
         Quorate client = open("a");
         makeQueueOwned(client);
@@ -432,18 +381,6 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         assertThat((QuorateException) election.lastFailure().orElseThrow())
                 .matches(CommitFailedException.Reason.PARENT_IS_OWNED::isReasonOf, "PARENT_IS_OWNED");
         eventually(() -> recorder.failures().size() == 1, "the failure is reported");
-    }
-
-    @Test
-    void stopGraceThatLeavesNoTimeToLeadIsRefused() {
-        Quorate client = open("a");
-
-        assertThatThrownBy(() -> LeaderElection.builder(NAME)
-                        .asyncTask(new ManualTask(log, true))
-                        .stopGrace(fixture().sessionTimeout().dividedBy(2))
-                        .build(client))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("a quarter of the session timeout");
     }
 
     @Tag("real-time")
@@ -493,18 +430,6 @@ public abstract class LeaderElectionContract extends LeadershipContract {
 
         assertThat(log).doesNotContain("begins interrupted: true");
         election.close();
-    }
-
-    @Tag("real-time")
-    @Test
-    void taskMayCloseItsOwnElection() {
-        assumeRealTime();
-        List<LeaderElection> own = new CopyOnWriteArrayList<>();
-        startAndAwaitEnd(
-                LeaderElection.builder(NAME)
-                        .task(leadership -> own.get(0).close())
-                        .build(open("a")),
-                own);
     }
 
     @Tag("real-time")

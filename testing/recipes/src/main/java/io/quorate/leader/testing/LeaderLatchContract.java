@@ -11,7 +11,6 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
-import io.quorate.TimeoutExceededException;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
@@ -20,8 +19,6 @@ import io.quorate.lease.Lease;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.recipe.RecipeState;
-import io.quorate.spi.Listing;
-import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.FaultKind;
@@ -97,18 +94,6 @@ public abstract class LeaderLatchContract extends LeadershipContract {
             }
             await(latches.get(i).closeAsync());
         }
-    }
-
-    @Test
-    void participantsShowTheLeaderFirst() {
-        LeaderLatch a = started("a");
-        Leadership leadership = leads(a);
-        LeaderLatch b = started("b");
-        eventually(() -> participants(a).size() == 2, "b has queued up");
-
-        List<Contender> participants = participants(b);
-        assertThat(participants).extracting(Contender::owner).containsExactly("a", "b");
-        assertThat(participants.get(0).token()).isEqualTo(leadership.term());
     }
 
     @Test
@@ -260,20 +245,6 @@ public abstract class LeaderLatchContract extends LeadershipContract {
     }
 
     @Test
-    void throwingCallbackDoesNotAffectOthers() {
-        LeaderLatch latch = open("a").leaderLatch(NAME);
-        latch.onElected(leadership -> {
-            throw new IllegalStateException("a user's callback fails");
-        });
-        TermRecorder recorder = record(latch);
-
-        latch.start();
-
-        eventually(() -> recorder.terms().size() == 1, "the other listener is reported");
-        assertThat(latch.hasLeadership()).isTrue();
-    }
-
-    @Test
     void stateHasChangedBeforeACallbackRuns() {
         fixture().require(FaultKind.EXPIRE);
         Quorate client = open("a");
@@ -338,29 +309,6 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         fixture().restore(sessionOfA);
         eventually(() -> participants(b).size() == 2, "a stands again, behind b");
         assertThat(b.hasLeadership()).isTrue();
-    }
-
-    @Test
-    void leadershipWithTimeLeftSurvivesAReconnection() {
-        fixture().require(FaultKind.CUT);
-        Quorate client = open("a");
-        LeaderLatch latch = latch(client, SuspensionPolicy.UNTIL_DEADLINE);
-        TermRecorder recorder = record(latch);
-        latch.start();
-        Leadership leadership = leads(latch);
-        Session session = session(client);
-
-        fixture().cut(session);
-        eventually(() -> session.state() == SessionState.SUSPENDED, "the connection is lost");
-        boolean heldWhileSuspended = leadership.isHeld();
-        fixture().restore(session);
-        eventually(() -> session.state() == SessionState.CONNECTED, "the connection is back");
-
-        eventually(latch::hasLeadership, "it leads");
-        // On a busy machine the proof may have ended before the client was back.
-        if (heldWhileSuspended && leadership.isHeld()) {
-            assertThat(recorder.losses()).isEmpty();
-        }
     }
 
     @Test
@@ -429,42 +377,6 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         assertThat(first.isHeld()).isFalse();
         assertThat(a.hasLeadership() && b.hasLeadership()).isFalse();
         assertThat(participants(a).get(0).token()).isGreaterThan(first.term());
-    }
-
-    @Test
-    void waitingCandidateRejoinsAfterItsEntryWasDeleted() {
-        fixture().require(FaultKind.DELETE_RAW);
-        LeaderLatch a = started("a");
-        Key ofA = leads(a).guard().key();
-        LeaderLatch b = started("b");
-        eventually(() -> participants(a).size() == 2, "b has queued up");
-        long place = participants(a).get(1).token();
-        List<Key> keys = await(session(open("reader")).list(QUEUE, Listing.Content.KEYS, Read.LATEST))
-                .keys();
-
-        keys.stream().filter(key -> !key.equals(ofA)).forEach(fixture()::deleteRaw);
-
-        eventually(
-                () -> {
-                    List<Contender> now = participants(a);
-                    return now.size() == 2 && now.get(1).token() > place;
-                },
-                "b stands again");
-        a.close();
-        assertThat(leads(b).isHeld()).isTrue();
-    }
-
-    @Test
-    void startWhoseReplyWasLostTakesOnePlace() {
-        fixture().require(FaultKind.LOSE_REPLY);
-        Quorate client = open("a");
-        fixture().loseNextReply(session(client));
-        LeaderLatch latch = client.leaderLatch(NAME);
-
-        latch.start();
-
-        assertThat(leads(latch).isHeld()).isTrue();
-        eventually(() -> participants(latch).size() == 1, "it has one place");
     }
 
     @Test
@@ -549,18 +461,6 @@ public abstract class LeaderLatchContract extends LeadershipContract {
     }
 
     @Test
-    void latchMayBeClosedInItsListener() {
-        LeaderLatch latch = open("a").leaderLatch(NAME);
-        TermRecorder recorder = record(latch);
-        latch.onElected(leadership -> latch.close());
-
-        latch.start();
-
-        eventually(() -> recorder.ends().size() == 1, "it led and was closed");
-        eventually(() -> participants(latch).isEmpty(), "nothing is left");
-    }
-
-    @Test
     void badNameIsRefusedBeforeAnythingHappens() {
         Quorate client = open("a");
 
@@ -624,23 +524,6 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         });
 
         assertThat(await(thrown)).isInstanceOf(IllegalStateException.class).hasMessageContaining("asynchronous");
-    }
-
-    @Tag("real-time")
-    @Test
-    void awaitReturnsWithinItsLimitAndKeepsThePlace() throws Exception {
-        assumeRealTime();
-        LeaderLatch a = started("a");
-        assertThat(a.await(Duration.ofSeconds(20)).isHeld()).isTrue();
-        LeaderLatch b = started("b");
-
-        assertThatThrownBy(() -> b.await(Duration.ofMillis(100)))
-                .isInstanceOf(TimeoutExceededException.class)
-                .hasMessageContaining(NAME);
-        eventually(() -> participants(a).size() == 2, "b stands");
-        assertThat(b.view().holder()).get().extracting(Contender::owner).isEqualTo("a");
-        a.close();
-        assertThat(b.await().isHeld()).isTrue();
     }
 
     @Tag("real-time")

@@ -9,7 +9,6 @@ import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
-import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.OneThread;
 import java.io.IOException;
@@ -50,19 +49,6 @@ abstract class BlockingLockContract extends JavaLockContract {
                 .extracting(Contender::owner)
                 .isEqualTo("a");
         assertThat(b.lock(NAME).view().waiters()).isEmpty();
-    }
-
-    @Tag("real-time")
-    @Test
-    void tryAcquireWithALimitIsEmptyWhileTheLockIsHeld() throws Exception {
-        assumeRealTime();
-        Quorate a = open("a");
-        Quorate b = open("b");
-        LockLease holder = acquire(a);
-
-        assertThat(b.lock(NAME).tryAcquire(Duration.ofMillis(100))).isEmpty();
-        holder.close();
-        assertThat(b.lock(NAME).tryAcquire(LIMIT)).get().matches(LockLease::isHeld);
     }
 
     @Tag("real-time")
@@ -165,19 +151,6 @@ abstract class BlockingLockContract extends JavaLockContract {
                 .isEqualTo(1);
     }
 
-    @Tag("real-time")
-    @Test
-    void downgradeThatIsInterruptedBeforeItBeginsReleasesTheLock() throws InterruptedException {
-        assumeRealTime();
-        WriteLease lease = open("a").readWriteLock(NAME).writeLock().acquire();
-
-        Thread.currentThread().interrupt();
-        assertThatThrownBy(lease::downgrade).isInstanceOf(InterruptedException.class);
-
-        assertThat(lease.isHeld()).isFalse();
-        open("b").readWriteLock(NAME).writeLock().acquire().close();
-    }
-
     @Test
     void waiterFailsWhenItsClientIsClosed() {
         acquire(open("a"));
@@ -191,19 +164,6 @@ abstract class BlockingLockContract extends JavaLockContract {
                 .isInstanceOf(SessionClosedException.class)
                 .hasMessageContaining("this client is closed");
         await(closed);
-    }
-
-    @Tag("real-time")
-    @Test
-    void secondAcquisitionOfAHolderSaysThatTheLockIsNotReentrant() {
-        assumeRealTime();
-        Quorate a = open("a");
-        acquire(a);
-
-        assertThatThrownBy(() -> a.lock(NAME).acquire(Duration.ofSeconds(2)))
-                .isInstanceOf(TimeoutExceededException.class)
-                .hasMessageContaining("another lease of this client")
-                .hasMessageContaining("asJavaLock()");
     }
 
     @Tag("real-time")

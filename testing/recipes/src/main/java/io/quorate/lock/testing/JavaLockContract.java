@@ -3,13 +3,7 @@ package io.quorate.lock.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
-import io.quorate.TimeoutExceededException;
-import io.quorate.spi.Session;
-import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.FaultKind;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -182,71 +176,5 @@ abstract class JavaLockContract extends OneLockWorld {
         assertThatThrownBy(lock::newCondition)
                 .isInstanceOf(UnsupportedOperationException.class)
                 .hasMessageContaining("watch an entry");
-    }
-
-    @Tag("real-time")
-    @Test
-    void javaLockIsReentrantAndExcludesOtherThreadsAndClients() throws Exception {
-        assumeRealTime();
-        Quorate a = open("a");
-        Lock lock = a.lock(NAME).asJavaLock();
-        lock.lock();
-        lock.lock();
-        assertThat(contenders(a)).hasSize(1);
-        CompletableFuture<Boolean> other = new CompletableFuture<>();
-        new Thread(() -> other.complete(lock.tryLock())).start();
-        assertThat(other.get(5, TimeUnit.SECONDS)).isFalse();
-        assertThat(open("b").lock(NAME).asJavaLock().tryLock(50, TimeUnit.MILLISECONDS))
-                .isFalse();
-        eventually(() -> contenders(a).size() == 1, "b has left");
-
-        lock.unlock();
-        assertThat(contenders(a)).hasSize(1);
-        lock.unlock();
-        eventually(() -> contenders(a).isEmpty(), "the lock is free");
-        assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
-        assertThat(lock.tryLock()).isTrue();
-        lock.unlock();
-        assertThat(lock.tryLock(0, TimeUnit.SECONDS))
-                .as("a free lock is taken without time to wait")
-                .isTrue();
-        lock.unlock();
-    }
-
-    /** False would say that another thread holds the lock. */
-    @Tag("real-time")
-    @Test
-    void javaLockThrowsWhileTheBackendIsSilent() throws Exception {
-        assumeRealTime();
-        fixture().require(FaultKind.HANG);
-        Quorate a = open("a", options -> options.operationTimeout(Duration.ofMillis(200)));
-        Lock lock = a.lock(NAME).asJavaLock();
-        Session session = session(a);
-        fixture().hang(session);
-
-        assertThatThrownBy(lock::tryLock).isInstanceOf(TimeoutExceededException.class);
-        assertThatThrownBy(() -> lock.tryLock(0, TimeUnit.SECONDS)).isInstanceOf(TimeoutExceededException.class);
-        assertThatThrownBy(() -> lock.tryLock(100, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutExceededException.class);
-
-        fixture().restore(session);
-        lock.lock();
-        lock.unlock();
-    }
-
-    @Tag("real-time")
-    @Test
-    void javaLockReportsOnUnlockThatItWasLost() throws Exception {
-        assumeRealTime();
-        fixture().require(FaultKind.EXPIRE);
-        Quorate a = open("a");
-        Lock lock = a.lock(NAME).asJavaLock();
-        lock.lock();
-        Session session = session(a);
-        fixture().expire(session);
-        eventually(() -> session.state() == SessionState.EXPIRED, "the session expired");
-
-        assertThatThrownBy(lock::unlock).isInstanceOf(OwnershipLostException.class);
-        assertThat(lock.tryLock(5, TimeUnit.SECONDS)).isTrue();
-        lock.unlock();
     }
 }

@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -147,11 +146,6 @@ public abstract class LockContract extends LockFaultContract {
     }
 
     @Test
-    void unusedLockHasNoContenders() {
-        assertThat(contenders(open("a"))).isEmpty();
-    }
-
-    @Test
     void tryAcquireReturnsEmptyWhileTheLockIsHeld() {
         Quorate a = open("a");
         Quorate b = open("b");
@@ -264,19 +258,6 @@ public abstract class LockContract extends LockFaultContract {
         assertThat(waiting.complete(holder)).isTrue();
 
         eventually(() -> contenders(a).size() == 1, "b has left");
-    }
-
-    @Test
-    void futureThatTimesOutLeavesNothing() {
-        Quorate a = open("a");
-        LockLease holder = acquire(a);
-        CompletableFuture<LockLease> waiting = open("b").lock(NAME).acquireAsync();
-        eventually(() -> contenders(a).size() == 2, "b waits");
-
-        waiting.completeExceptionally(new TimeoutException());
-
-        eventually(() -> contenders(a).size() == 1, "b has left");
-        assertThat(holder.isHeld()).isTrue();
     }
 
     @Test

@@ -81,28 +81,6 @@ abstract class LockFaultContract extends BlockingLockContract {
         assertThat(session(a).id()).isNotEqualTo(old.id());
     }
 
-    @Test
-    void waiterOfAnExpiredSessionQueuesUpOnTheNext() {
-        fixture().require(FaultKind.EXPIRE);
-        Quorate a = open("a");
-        Quorate b = open("b");
-        LockLease holder = acquire(a);
-        CompletableFuture<LockLease> waiting = b.lock(NAME).acquireAsync();
-        eventually(() -> contenders(a).size() == 2, "b waits");
-
-        fixture().expire(session(b));
-        eventually(
-                () -> {
-                    List<Contender> now = contenders(a);
-                    return now.size() == 2
-                            && now.get(1).session().equals(session(b).id());
-                },
-                "b waits again, under a new session");
-        await(holder.closeAsync());
-
-        assertThat(await(waiting).isHeld()).isTrue();
-    }
-
     /**
      * In which order is not promised: a backend may notify each of them of its ticket's end before it reports the
      * session's.

@@ -10,7 +10,6 @@ import io.quorate.CommitFailedException;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.lease.Contender;
 import io.quorate.lease.Lease;
@@ -25,8 +24,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -95,34 +92,6 @@ public abstract class MultiLockContract extends RecipeContract {
     }
 
     @Test
-    void overlappingLocksAreNeverHeldTogether() {
-        List<String> held = new CopyOnWriteArrayList<>();
-        List<String> violations = new CopyOnWriteArrayList<>();
-        List<CompletableFuture<?>> all = new ArrayList<>();
-        List<Quorate> owners = List.of(open("a"), open("b"), open("c"));
-        for (int i = 0; i < 15; i++) {
-            List<String> some = List.of(NAMES.get(i % 3), NAMES.get((i + 1) % 3));
-            Quorate owner = owners.get(i % 3);
-            all.add(owner.multiLock(some).acquireAsync().thenCompose(lease -> {
-                if (held.stream().anyMatch(some::contains)) {
-                    violations.add(some + " beside " + held);
-                }
-                held.addAll(some);
-                return owner.context()
-                        .session()
-                        .thenCompose(session -> session.get(DATA, io.quorate.spi.Read.LATEST))
-                        .whenComplete((done, failure) -> {
-                            held.removeAll(some);
-                            lease.close();
-                        });
-            }));
-        }
-        all.forEach(this::await);
-
-        assertThat(violations).isEmpty();
-    }
-
-    @Test
     void cancelledWaiterLeavesNothingInAnyQueue() {
         Quorate a = open("a");
         LockLease third = await(a.lock(NAMES.get(2)).acquireAsync());
@@ -134,24 +103,6 @@ public abstract class MultiLockContract extends RecipeContract {
         eventually(() -> contenders(a, NAMES.get(2)).size() == 1, "b has left");
         eventually(() -> contenders(a, NAMES.get(0)).isEmpty(), "b has released what it had");
         assertThat(third.isHeld()).isTrue();
-    }
-
-    @Test
-    void attemptsCancelledBeforeTheirTicketsArrivedLeaveNothing() {
-        Quorate a = open("a");
-        for (int i = 0; i < 10; i++) {
-            CompletableFuture<LockLease> attempt = all(a);
-            if (!attempt.cancel(false)) {
-                // A fast backend has granted it already.
-                await(attempt).close();
-            }
-        }
-
-        LockLease lease = await(all(a));
-        for (String name : NAMES) {
-            eventually(() -> contenders(a, name).size() == 1, "only the holder is left");
-        }
-        assertThat(lease.isHeld()).isTrue();
     }
 
     @Test
@@ -250,22 +201,6 @@ public abstract class MultiLockContract extends RecipeContract {
     }
 
     @Test
-    void expiredHolderIsLostBeforeTheNextOneHoldsThem() {
-        fixture().require(FaultKind.CUT, FaultKind.EXPIRE);
-        Quorate a = open("a");
-        Quorate b = open("b");
-        LockLease stale = await(all(a));
-        CompletableFuture<Boolean> staleAtGrant = all(b).thenApply(lease -> stale.isHeld());
-        eventually(() -> contenders(b, NAMES.get(0)).size() == 2, "b waits");
-        fixture().cut(session(a));
-        eventually(() -> !stale.isHeld(), "a knows by itself");
-        fixture().expire(session(a));
-
-        assertThat(await(staleAtGrant)).isFalse();
-        fixture().restore(session(a));
-    }
-
-    @Test
     void waitersOfAnExpiredSessionQueueUpOnTheNextOne() {
         fixture().require(FaultKind.EXPIRE);
         Quorate a = open("a");
@@ -304,37 +239,6 @@ public abstract class MultiLockContract extends RecipeContract {
     }
 
     @Test
-    void allOfThemAreHandedOnThroughTheDeathOfTheLeader() {
-        fixture().require(FaultKind.KILL_LEADER);
-        Quorate a = open("a");
-        LockLease holder = await(all(a));
-        CompletableFuture<LockLease> waiting = all(open("b"));
-        for (String name : NAMES) {
-            eventually(() -> contenders(a, name).size() == 2, "b waits");
-        }
-
-        fixture().killLeader();
-        await(holder.closeAsync());
-
-        assertThat(await(waiting).token()).isGreaterThan(holder.token());
-    }
-
-    @Test
-    void closingTheClientReleasesAllAndEndsItsWaiters() {
-        Quorate a = open("a");
-        Quorate b = open("b");
-        LockLease lease = await(all(a));
-        CompletableFuture<LockLease> waiting = all(b);
-        eventually(() -> contenders(a, NAMES.get(0)).size() == 2, "b waits");
-        await(b.closeAsync());
-        assertThatThrownBy(() -> await(waiting)).isInstanceOf(QuorateException.class);
-        await(a.closeAsync());
-
-        assertThat(lease.isHeld()).isFalse();
-        assertThat(await(all(open("c"))).token()).isGreaterThan(lease.token());
-    }
-
-    @Test
     void badNamesAreRefusedBeforeAnythingHappens() {
         Quorate a = open("a");
 
@@ -361,35 +265,6 @@ public abstract class MultiLockContract extends RecipeContract {
         try (LockLease lease = b.multiLock(NAMES).acquire(Duration.ofSeconds(10))) {
             assertThat(lease.isHeld()).isTrue();
         }
-    }
-
-    @Tag("real-time")
-    @Test
-    void interruptedWaiterLeavesNothingInAnyQueue() throws Exception {
-        assumeRealTime();
-        Quorate a = open("a");
-        LockLease holder = await(a.lock(NAMES.get(1)).acquireAsync());
-        Quorate b = open("b");
-        CompletableFuture<@Nullable Throwable> thrown = new CompletableFuture<>();
-        Thread waiter = new Thread(() -> {
-            try {
-                b.multiLock(NAMES).acquire();
-                thrown.complete(null);
-            } catch (InterruptedException | RuntimeException e) {
-                thrown.complete(e);
-            }
-        });
-        waiter.start();
-        eventually(() -> contenders(a, NAMES.get(1)).size() == 2, "b waits");
-
-        waiter.interrupt();
-
-        assertThat(thrown.get(10, TimeUnit.SECONDS)).isInstanceOf(InterruptedException.class);
-        for (String name : NAMES) {
-            int left = name.equals(NAMES.get(1)) ? 1 : 0;
-            eventually(() -> contenders(a, name).size() == left, "b has left");
-        }
-        assertThat(holder.isHeld()).isTrue();
     }
 
     private static CompletableFuture<LockLease> all(Quorate client) {

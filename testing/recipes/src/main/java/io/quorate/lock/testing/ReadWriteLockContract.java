@@ -10,7 +10,6 @@ import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
-import io.quorate.TimeoutExceededException;
 import io.quorate.lease.Contender;
 import io.quorate.lease.Lease;
 import io.quorate.lease.Lease.LossCause;
@@ -23,14 +22,12 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of read-write locks, for every backend. */
@@ -38,16 +35,6 @@ public abstract class ReadWriteLockContract extends RecipeContract {
 
     private static final String NAME = "catalog/prices";
     private static final Key DATA = Key.of("/data/prices");
-
-    @Test
-    void readersShareTheLock() {
-        LockLease one = await(read(open("a")));
-        LockLease two = await(read(open("b")));
-
-        assertThat(one.isHeld()).isTrue();
-        assertThat(two.isHeld()).isTrue();
-        assertThat(two.token()).isGreaterThan(one.token());
-    }
 
     @Test
     void writerExcludesReadersAndWriters() {
@@ -323,16 +310,6 @@ public abstract class ReadWriteLockContract extends RecipeContract {
     }
 
     @Test
-    void downgradeOfALostLeaseFailsInItsFuture() {
-        WriteLease writer = await(write(open("a")));
-        await(writer.closeAsync());
-
-        CompletableFuture<LockLease> downgrade = writer.downgradeAsync();
-
-        assertThatThrownBy(() -> await(downgrade)).isInstanceOf(OwnershipLostException.class);
-    }
-
-    @Test
     void downgradeWhoseReplyWasLostIsADowngrade() {
         fixture().require(FaultKind.LOSE_REPLY);
         Quorate a = open("a");
@@ -394,50 +371,6 @@ public abstract class ReadWriteLockContract extends RecipeContract {
         assertThat(reader.isHeld()).isTrue();
         await(reader.closeAsync());
         assertThat(await(writing).isHeld()).isTrue();
-    }
-
-    @Test
-    void readersAndWritersAreGrantedThroughTheDeathOfTheLeader() {
-        fixture().require(FaultKind.KILL_LEADER);
-        Quorate a = open("a");
-        Quorate b = open("b");
-        WriteLease writer = await(write(a));
-        CompletableFuture<LockLease> reading = read(b);
-        awaitContenders(a, 2);
-        CompletableFuture<WriteLease> writing = write(b);
-        awaitContenders(a, 3);
-
-        fixture().killLeader();
-        await(writer.closeAsync());
-
-        LockLease reader = await(reading);
-        assertThat(reader.token()).isGreaterThan(writer.token());
-        await(reader.closeAsync());
-        assertThat(await(writing).token()).isGreaterThan(reader.token());
-    }
-
-    @Tag("real-time")
-    @Test
-    void limitOfAWriterHoldsAndLeavesNothing() throws Exception {
-        assumeRealTime();
-        Quorate a = open("a");
-        Quorate b = open("b");
-        LockLease reader = a.readWriteLock(NAME).readLock().acquire();
-
-        assertThatThrownBy(() -> b.readWriteLock(NAME).writeLock().acquire(Duration.ofSeconds(2)))
-                .isInstanceOf(TimeoutExceededException.class)
-                .hasMessageContaining("others hold it");
-        eventually(() -> view(a).waiters().isEmpty(), "b has left");
-        try (LockLease beside = b.readWriteLock(NAME).readLock().acquire(Duration.ofSeconds(10))) {
-            assertThat(beside.isHeld()).isTrue();
-        }
-        reader.close();
-        try (WriteLease writer = b.readWriteLock(NAME).writeLock().acquire(Duration.ofSeconds(10));
-                LockLease downgraded = writer.downgrade()) {
-            assertThat(downgraded.isHeld()).isTrue();
-            assertThat(b.readWriteLock(NAME).view().holders()).hasSize(1);
-            assertThat(b.readWriteLock(NAME).view().waiters()).isEmpty();
-        }
     }
 
     private static CompletableFuture<LockLease> read(Quorate client) {

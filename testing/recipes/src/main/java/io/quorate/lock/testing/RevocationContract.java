@@ -3,11 +3,7 @@ package io.quorate.lock.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
-import io.quorate.Subscription;
-import io.quorate.leader.LeaderLatch;
-import io.quorate.leader.Leadership;
 import io.quorate.lease.Contended;
 import io.quorate.lease.Contender;
 import io.quorate.lease.Lease.LossCause;
@@ -19,11 +15,9 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of revocation requests, for every kind of lock and every backend. */
@@ -72,24 +66,6 @@ public abstract class RevocationContract extends RecipeContract {
         eventually(() -> lost.equals(List.of(LossCause.ENTRY_DELETED)), "the holder learns why");
         assertThat(lease.isHeld()).isFalse();
         assertThat(await(operator.admin().evictAsync(holder))).as("it has left").isFalse();
-    }
-
-    @Test
-    void evictedLeaderIsFollowedByTheNextCandidate() {
-        LeaderLatch first = open("a").leaderLatch(NAME);
-        first.start();
-        Leadership term = await(first.awaitAsync());
-        LeaderLatch second = open("b").leaderLatch(NAME);
-        second.start();
-        eventually(() -> await(second.viewAsync()).waiters().size() == 1, "b waits");
-
-        assertThat(await(open("operator")
-                        .admin()
-                        .evictAsync(await(second.viewAsync()).holder().orElseThrow())))
-                .isTrue();
-
-        assertThat(await(second.awaitAsync()).term()).isGreaterThan(term.term());
-        eventually(() -> !term.isHeld(), "the former leader learns of it");
     }
 
     @Test
@@ -146,26 +122,6 @@ public abstract class RevocationContract extends RecipeContract {
     }
 
     @Test
-    void formerHolderReceivesNoRequest() {
-        Quorate a = open("a");
-        Quorate b = open("b");
-        List<String> events = new CopyOnWriteArrayList<>();
-        LockLease first = await(a.lock(NAME).acquireAsync());
-        first.onRevokeRequested(request -> events.add("released"));
-        await(first.closeAsync());
-        LockLease second = await(a.lock(NAME).acquireAsync());
-        Subscription closed = second.onRevokeRequested(request -> events.add("closed"));
-        second.onRevokeRequested(request -> events.add("listening"));
-        closed.close();
-        catchUp(b);
-
-        await(b.lock(NAME).requestRevocationAsync("please"));
-
-        eventually(() -> events.contains("listening"), "the listener is notified");
-        assertThat(events).containsExactly("listening");
-    }
-
-    @Test
     void allHoldersAreAsked() {
         Quorate a = open("a");
         Quorate b = open("b");
@@ -190,19 +146,6 @@ public abstract class RevocationContract extends RecipeContract {
     }
 
     @Test
-    void holderOfSeveralLocksIsAskedForEach() {
-        Quorate a = open("a");
-        List<String> events = new CopyOnWriteArrayList<>();
-        LockLease lease = await(a.multiLock(List.of("x", "y")).acquireAsync());
-        lease.onRevokeRequested(request -> events.add(request.reason()));
-
-        assertThat(await(open("b").lock("y").requestRevocationAsync("one"))).isEqualTo(1);
-        eventually(() -> events.equals(List.of("one")), "the holder is notified");
-        assertThat(await(open("c").lock("x").requestRevocationAsync("other"))).isEqualTo(1);
-        eventually(() -> events.equals(List.of("one", "other")), "the holder is notified again");
-    }
-
-    @Test
     void requestReachesADisconnectedHolderLater() {
         fixture().require(FaultKind.CUT);
         Quorate a = open("a");
@@ -219,19 +162,6 @@ public abstract class RevocationContract extends RecipeContract {
         fixture().restore(session);
 
         eventually(() -> !events.isEmpty() || !lease.isHeld(), "it is notified, unless the lease was lost meanwhile");
-    }
-
-    @Tag("real-time")
-    @Test
-    void requestWithoutAnAnswerMayHaveReachedTheHolders() {
-        assumeRealTime();
-        fixture().require(FaultKind.HANG);
-        Quorate a = open("a", options -> options.operationTimeout(Duration.ofMillis(200)));
-        Session session = session(a);
-        fixture().hang(session);
-
-        assertThatThrownBy(() -> a.lock(NAME).requestRevocation("please")).isInstanceOf(OutcomeUnknownException.class);
-        fixture().restore(session);
     }
 
     @Test

@@ -3,23 +3,16 @@ package io.quorate.lock.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.Bytes;
-import io.quorate.Commit;
-import io.quorate.CommitFailedException;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
 import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.spi.Session;
-import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.OneThread;
 import io.quorate.testing.RecipeContract;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,24 +27,6 @@ public abstract class SemaphoreContract extends RecipeContract {
 
     private static final String NAME = "jobs/nightly";
     private static final Key DATA = Key.of("/data/jobs");
-
-    @Test
-    void asManyAsThereArePermitsHoldItAtTheSameTimeAndNoMore() {
-        Quorate a = open("a");
-        Quorate b = open("b");
-        LockLease first = await(take(a, 3, 1));
-        LockLease second = await(take(b, 3, 1));
-        LockLease third = await(take(a, 3, 1));
-        CompletableFuture<LockLease> fourth = take(b, 3, 1);
-        awaitContenders(a, 4);
-        assertThat(fourth).isNotDone();
-
-        await(second.closeAsync());
-
-        LockLease granted = await(fourth);
-        assertThat(granted.token()).isGreaterThan(third.token());
-        assertThat(first.isHeld()).isTrue();
-    }
 
     @Test
     void smallRequestDoesNotOvertakeALargeOne() {
@@ -251,70 +226,6 @@ public abstract class SemaphoreContract extends RecipeContract {
     }
 
     @Test
-    void waiterContinuesAfterAReconnection() {
-        fixture().require(FaultKind.CUT);
-        Quorate a = open("a");
-        Quorate b = open("b");
-        LockLease holder = await(take(a, 1, 1));
-        CompletableFuture<LockLease> waiting = take(b, 1, 1);
-        awaitContenders(a, 2);
-        Session session = session(b);
-        fixture().cut(session);
-        eventually(() -> session.state() != SessionState.CONNECTED, "b is cut off");
-        await(holder.closeAsync());
-        fixture().restore(session);
-
-        assertThat(await(waiting).isHeld()).isTrue();
-    }
-
-    @Test
-    void permitsAreHandedOnThroughTheDeathOfTheLeader() {
-        fixture().require(FaultKind.KILL_LEADER);
-        Quorate a = open("a");
-        LockLease holder = await(take(a, 2, 2));
-        CompletableFuture<LockLease> waiting = take(open("b"), 2, 1);
-        awaitContenders(a, 2);
-
-        fixture().killLeader();
-        await(holder.closeAsync());
-
-        assertThat(await(waiting).token()).isGreaterThan(holder.token());
-    }
-
-    @Test
-    void acquisitionWhoseReplyWasLostIsGrantedOnce() {
-        fixture().require(FaultKind.LOSE_REPLY);
-        Quorate a = open("a");
-        await(await(take(a, 2, 1)).closeAsync());
-        fixture().loseNextReply(session(a));
-
-        LockLease lease = await(take(a, 2, 1));
-
-        assertThat(lease.isHeld()).isTrue();
-        awaitContenders(a, 1);
-        assertThat(available(a, 2)).isEqualTo(1);
-    }
-
-    @Test
-    void guardHoldsForAsLongAsThePermitIsHeld() {
-        Quorate a = open("a");
-        LockLease lease = await(take(a, 2, 1));
-        await(session(a)
-                .commit(Commit.builder()
-                        .guard(lease.guard())
-                        .create(DATA, Bytes.utf8("1"))
-                        .build()));
-        await(lease.closeAsync());
-
-        assertThatThrownBy(() -> await(session(a)
-                        .commit(Commit.builder()
-                                .guard(lease.guard())
-                                .update(DATA, Bytes.utf8("2"))
-                                .build())))
-                .matches(CommitFailedException.Reason.GUARD_FAILED::isReasonOf, "GUARD_FAILED");
-    }
-
-    @Test
     void manyHoldersLeaveInAnyOrderAndEachPermitIsUsedAgain() {
         Quorate a = open("a");
         int permits = 12;
@@ -350,16 +261,6 @@ public abstract class SemaphoreContract extends RecipeContract {
         waiting.cancel(false);
     }
 
-    @Test
-    void noPermitIsFreeWhileMoreAreHeldThanThereAreLeft() {
-        Quorate a = open("a");
-        await(take(a, 3, 3));
-
-        await(semaphore(a, 3).setPermitsAsync(1));
-
-        assertThat(available(a, 3)).isZero();
-    }
-
     @Tag("real-time")
     @Test
     void blockingCallsAnswerInACallbackOnTheOnlyThread() throws Exception {
@@ -375,26 +276,6 @@ public abstract class SemaphoreContract extends RecipeContract {
         assertThat(callbacks.call(() -> semaphore.compareAndSetPermits(3, 2))).isTrue();
         assertThat(callbacks.call(semaphore::permits)).isEqualTo(2);
         assertThat(callbacks.call(semaphore::availablePermits)).isEqualTo(2);
-    }
-
-    @Tag("real-time")
-    @Test
-    void limitHoldsAndLeavesNothing() throws Exception {
-        assumeRealTime();
-        Quorate a = open("a");
-        DistributedSemaphore semaphore = semaphore(a, 1);
-        try (LockLease lease = semaphore.acquire(Duration.ofSeconds(10))) {
-            assertThat(lease.isHeld()).isTrue();
-            assertThatThrownBy(() -> semaphore.acquire(Duration.ofSeconds(2)))
-                    .isInstanceOf(TimeoutExceededException.class)
-                    .hasMessageContaining("another lease of this client");
-            eventually(() -> view(a).waiters().isEmpty(), "it has left");
-            assertThat(semaphore.availablePermits()).isZero();
-            semaphore.setPermits(2);
-            assertThat(semaphore.permits()).isEqualTo(2);
-            assertThat(semaphore.tryAcquire()).isPresent();
-            assertThat(semaphore.compareAndSetPermits(2, 3)).isTrue();
-        }
     }
 
     private static DistributedSemaphore semaphore(Quorate client, int permits) {

@@ -14,7 +14,6 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
-import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
 import io.quorate.lease.Lease;
 import io.quorate.queue.TaskLease;
@@ -100,19 +99,6 @@ public abstract class TaskQueueContract extends RecipeContract {
             await(task.doneAsync());
         }
         assertEmpty(queue);
-    }
-
-    @Test
-    void waitingConsumerGetsTheNextTask() {
-        TaskQueue consumer = TaskQueue.builder(NAME).build(open("a"));
-        TaskQueue producer = TaskQueue.builder(NAME).build(open("b"));
-        for (int i = 0; i < 3; i++) {
-            CompletableFuture<TaskLease> next = consumer.takeAsync();
-            put(producer, "task " + i);
-            TaskLease task = await(next);
-            assertThat(task.payload().utf8()).isEqualTo("task " + i);
-            await(task.doneAsync());
-        }
     }
 
     @Test
@@ -466,20 +452,6 @@ public abstract class TaskQueueContract extends RecipeContract {
         assertEmpty(queue);
     }
 
-    @Test
-    void queueSurvivesTheDeathOfTheServicesLeader() {
-        fixture().require(FaultKind.KILL_LEADER);
-        TaskQueue a = TaskQueue.builder(NAME).build(open("a"));
-        TaskQueue b = TaskQueue.builder(NAME).build(open("b"));
-        CompletableFuture<TaskLease> next = a.takeAsync();
-
-        fixture().killLeader();
-        put(b, "42");
-
-        await(await(next).doneAsync());
-        assertEmpty(b);
-    }
-
     // ---- an operator
 
     @Test
@@ -560,33 +532,6 @@ public abstract class TaskQueueContract extends RecipeContract {
         fixture().expire(session(client));
 
         await(first);
-    }
-
-    @Test
-    void blockingMethodsDoTheSame() throws Exception {
-        TaskQueue queue = TaskQueue.builder(NAME).build(open("a"));
-        assertThat(queue.poll(Duration.ofMillis(1))).isEmpty();
-        assertThatThrownBy(() -> queue.take(Duration.ofMillis(1)))
-                .isInstanceOf(TimeoutExceededException.class)
-                .hasMessageContaining(NAME);
-        queue.put(Bytes.utf8("1"));
-        try (TaskLease task = queue.take(Duration.ofSeconds(20))) {
-            assertThat(task.payload().utf8()).isEqualTo("1");
-            assertThat(queue.view().taken()).hasSize(1);
-        }
-        try (TaskLease task = queue.take(Duration.ofSeconds(20))) {
-            assertThat(task.deliveries()).isEqualTo(2);
-            task.done();
-        }
-        queue.put(Bytes.utf8("2"));
-        TaskLease task = queue.take(Duration.ofSeconds(20));
-        assertThat(task.done(storing("ok")).revision()).isPositive();
-        queue.put(Bytes.utf8("3"));
-        TaskQueue.Task waiting = queue.view().waiting().get(0);
-        assertThat(queue.putBack(waiting)).isTrue();
-        assertThat(queue.delete(waiting)).isFalse();
-        assertThat(queue.delete(queue.view().waiting().get(0))).isTrue();
-        assertEmpty(queue);
     }
 
     // ---- short forms

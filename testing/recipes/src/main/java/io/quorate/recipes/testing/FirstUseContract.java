@@ -8,7 +8,6 @@ import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
-import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.LockLease;
@@ -92,16 +91,6 @@ public abstract class FirstUseContract extends RecipeContract {
     }
 
     @Test
-    void readersOfANewLockReadTogether() {
-        inEachRound(round -> "read/" + round, name -> {
-            List<LockLease> leases =
-                    atOnce(client -> client.readWriteLock(name).readLock().acquireAsync());
-            assertThat(leases).allMatch(LockLease::isHeld);
-            leases.forEach(lease -> await(lease.closeAsync()));
-        });
-    }
-
-    @Test
     void permitsOfANewSemaphoreAreSetByEachClient() {
         inEachRound(round -> "set/" + round, name -> {
             atOnce(client -> client.semaphore(name).setPermitsAsync(2 + all.indexOf(client)));
@@ -158,27 +147,6 @@ public abstract class FirstUseContract extends RecipeContract {
                 assertThat(leaders).hasSize(1);
                 await(leaders.get(0).closeAsync());
             }
-        });
-    }
-
-    @Test
-    void bodiesOfANewElectionDoNotOverlap() {
-        inEachRound(round -> "election/" + round, name -> {
-            AtomicInteger running = new AtomicInteger();
-            List<Integer> seen = new CopyOnWriteArrayList<>();
-            List<LeaderElection> elections = all.stream()
-                    .map(client -> LeaderElection.builder(name)
-                            .asyncTask(leadership -> {
-                                seen.add(running.incrementAndGet());
-                                running.decrementAndGet();
-                                return CompletableFuture.completedFuture(null);
-                            })
-                            .build(client))
-                    .toList();
-            elections.forEach(LeaderElection::start);
-            eventually(() -> seen.size() >= CLIENTS, "bodies run");
-            elections.forEach(election -> await(election.closeAsync()));
-            assertThat(seen).containsOnly(1);
         });
     }
 

@@ -121,6 +121,7 @@ final class HandleTable {
                 row(DistributedReadWriteLock.class, setup -> setup.client().readWriteLock(NAME))
                         .reads("readLock", "writeLock"),
                 lockLease(LockLease.class, client -> client.lock(NAME)),
+                lockLease(LockLease.class, client -> client.multiLock(List.of("a", "b"))),
                 lockLease(
                                 DistributedReadWriteLock.WriteLease.class,
                                 client -> client.readWriteLock(NAME).writeLock())

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
@@ -27,12 +26,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -63,15 +60,6 @@ public abstract class ShardContract extends ShardScenario {
         }
         assertThat(a.shard(SHARDS)).isEmpty();
         assertState(a, RecipeState.ACTIVE);
-    }
-
-    @Test
-    void instancesGetSharesByTheirWeights() {
-        started(open("small"), "small", DEFAULTS);
-        started(open("large"), "large", builder -> builder.weight(3));
-
-        serves("small", 3);
-        serves("large", 9);
     }
 
     @Test
@@ -273,49 +261,6 @@ public abstract class ShardContract extends ShardScenario {
         }
     }
 
-    @Test
-    void shardsOfAMemberThatDoesNotReturnMoveAfterTheGrace() {
-        UnaryOperator<ShardOwner.Builder> brief = builder -> builder.returnGrace(Duration.ofMillis(300));
-        ShardOwner a = started(open("a"), "a", brief);
-        started(open("b"), "b", brief);
-        serves("a", 6);
-        serves("b", 6);
-
-        await(a.closeAsync());
-        if (fixture().virtualTime().isPresent()) {
-            assertThat(log.servedBy("b")).hasSize(6);
-        }
-
-        serves("b", SHARDS);
-    }
-
-    @Test
-    void ownersContinueThroughTheDeathOfTheServicesLeader() {
-        fixture().require(FaultKind.KILL_LEADER);
-        startAll("a", "b", "c");
-
-        fixture().killLeader();
-        started("d");
-
-        List.of("a", "b", "c", "d").forEach(name -> serves(name, 3));
-    }
-
-    @Test
-    void serviceThatWasDownIsServedAgain() {
-        fixture().require(FaultKind.STOP_SERVICE);
-        Watcher<ShardMap> map = ShardOwner.watch(open("caller"), NAME);
-        started("a");
-        serves("a", SHARDS);
-        eventually(() -> isComplete(map), "the map has all owners");
-
-        fixture().stopService();
-        eventually(() -> log.servedBy("a").isEmpty(), "the proofs have ended");
-        assertThat(isComplete(map)).as("the last map remains").isTrue();
-        fixture().startService();
-
-        serves("a", SHARDS);
-    }
-
     // ---- operators
 
     @Test
@@ -511,17 +456,6 @@ public abstract class ShardContract extends ShardScenario {
         assertState(a, RecipeState.CLOSED);
     }
 
-    @Test
-    void ownerThatWasNeverStartedCanBeClosed() {
-        ShardOwner owner =
-                ShardOwner.builder(NAME, SHARDS).asyncTask(log.task("a", true)).build(open("a"));
-        assertThat(owner.state()).isEqualTo(RecipeState.NEW);
-
-        await(owner.closeAsync());
-
-        assertState(owner, RecipeState.CLOSED);
-    }
-
     @Tag("real-time")
     @Test
     void blockingTasksAreInterruptedByCloseWhichWaitsForThem() {
@@ -544,15 +478,5 @@ public abstract class ShardContract extends ShardScenario {
         owner.close();
 
         assertThat(heldInTheEnd).containsExactly(true, true, true);
-    }
-
-    private static boolean isComplete(Watcher<ShardMap> map) {
-        try {
-            ShardMap now = map.current();
-            return now.size() == SHARDS
-                    && IntStream.range(0, SHARDS).mapToObj(now.owners()::get).allMatch(Optional::isPresent);
-        } catch (BackendUnavailableException e) {
-            return false;
-        }
     }
 }

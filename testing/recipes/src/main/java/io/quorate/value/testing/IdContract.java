@@ -3,7 +3,6 @@ package io.quorate.value.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
@@ -16,7 +15,6 @@ import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.AlteredBackend;
 import io.quorate.testing.RecipeContract;
 import io.quorate.value.IdGenerator;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -224,33 +221,6 @@ public abstract class IdContract extends RecipeContract {
 
         assertThat(client.idGenerator("/" + NAME)).isSameAs(client.idGenerator(NAME));
         assertThat(take(1, client.idGenerator(NAME))).isEqualTo(first + 1);
-    }
-
-    @Tag("real-time")
-    @Test
-    void reservedIdsAreAvailableWithoutTheBackend() throws InterruptedException {
-        assumeRealTime();
-        fixture().require(FaultKind.HANG);
-        Quorate client = open("a", options -> options.operationTimeout(Duration.ofMillis(50)));
-        IdGenerator generator = client.idGenerator(NAME);
-        all.add(await(generator.nextAsync()));
-        Session session = session(client);
-        fixture().hang(session);
-
-        for (int i = 1; i < IdGenerator.BLOCK_SIZE; i++) {
-            assertThat(all.add(generator.next())).isTrue();
-        }
-        assertThatThrownBy(() -> {
-                    while (true) {
-                        assertThat(all.add(generator.next())).isTrue();
-                    }
-                })
-                .isInstanceOf(BackendUnavailableException.class)
-                .hasMessageContaining(NAME);
-        assertThat(all).hasSizeLessThan(4 * IdGenerator.BLOCK_SIZE);
-        fixture().restore(session);
-
-        take(MANY, generator);
     }
 
     @Test

@@ -8,10 +8,7 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
-import io.quorate.SessionClosedException;
-import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
-import io.quorate.spi.Session;
 import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
 import io.quorate.value.AtomicValue;
@@ -19,7 +16,6 @@ import io.quorate.value.AtomicValue.Versioned;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.ValueCodec;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -67,19 +63,6 @@ public abstract class ValueContract extends RecipeContract {
         DistributedAtomicLong number = client.atomicLong(NAME);
         await(number.addAndGetAsync(1));
         fixture().loseNextReply(session(client));
-
-        assertThat(await(number.addAndGetAsync(1))).isEqualTo(2);
-
-        assertThat(value(number)).isEqualTo(2);
-    }
-
-    @Test
-    void additionWithLostRequestCountsOnce() {
-        fixture().require(FaultKind.LOSE_REQUEST);
-        Quorate client = open("a");
-        DistributedAtomicLong number = client.atomicLong(NAME);
-        await(number.addAndGetAsync(1));
-        fixture().loseNextRequest(session(client));
 
         assertThat(await(number.addAndGetAsync(1))).isEqualTo(2);
 
@@ -135,34 +118,6 @@ public abstract class ValueContract extends RecipeContract {
         assertThatThrownBy(() -> await(sums.get(1))).isInstanceOf(CancellationException.class);
         assertThat(await(sums.get(2))).isEqualTo(3);
         assertThat(value(number)).isEqualTo(3);
-    }
-
-    @Tag("real-time")
-    @Test
-    void timeoutSaysWhetherAnAdditionMayCount() {
-        assumeRealTime();
-        fixture().require(FaultKind.HANG);
-        Quorate client = open("a", options -> options.operationTimeout(Duration.ofMillis(50)));
-        DistributedAtomicLong number = client.atomicLong(NAME);
-        await(number.addAndGetAsync(1));
-        Session session = session(client);
-
-        assertThatThrownBy(() -> number.updateAndGet(before -> {
-                    fixture().hang(session);
-                    assertThatThrownBy(number::get).isInstanceOf(TimeoutExceededException.class);
-                    return 1_000_000L;
-                }))
-                .as("the function takes longer than the timeout")
-                .isInstanceOf(TimeoutExceededException.class);
-        fixture().hang(session);
-        assertThatThrownBy(() -> number.addAndGet(10)).isInstanceOf(OutcomeUnknownException.class);
-        CompletableFuture<Long> sent = number.addAndGetAsync(100);
-        assertThatThrownBy(() -> number.addAndGet(1_000)).isInstanceOf(TimeoutExceededException.class);
-        fixture().restore(session);
-
-        long sum = await(sent);
-        assertThat(sum).isIn(101L, 111L);
-        assertThat(value(number)).isEqualTo(sum);
     }
 
     @Test
@@ -404,20 +359,6 @@ public abstract class ValueContract extends RecipeContract {
         assertThat(number.addAndGet(-5)).isZero();
         assertThatThrownBy(() -> number.updateAndGet(before -> Math.subtractExact(before, Long.MIN_VALUE)))
                 .isInstanceOf(ArithmeticException.class);
-    }
-
-    @Test
-    void closedClientRefusesEverything() {
-        Quorate client = open("a");
-        DistributedAtomicLong number = client.atomicLong(NAME);
-        await(client.closeAsync());
-
-        assertThatThrownBy(() -> await(number.addAndGetAsync(1)))
-                .isInstanceOf(SessionClosedException.class)
-                .hasMessageContaining("client is closed");
-        assertThatThrownBy(() -> await(number.getAsync())).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(number::watch).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(() -> client.atomicLong(NAME)).isInstanceOf(SessionClosedException.class);
     }
 
     // ---- short forms

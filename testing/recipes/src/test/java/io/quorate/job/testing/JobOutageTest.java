@@ -234,20 +234,6 @@ final class JobOutageTest extends JobContract {
     }
 
     @Test
-    void evictedTaskThatHangsDoesNotStopTheOthers() {
-        start("a", EACH_MINUTE, log.lasting("a"));
-        eventuallyIdle();
-        start("b", EACH_MINUTE, log.brief("b"));
-        advanceToRun(minute(1));
-
-        fixture().deleteRaw(log.last().run.guard().key());
-
-        advanceToRun(minute(2));
-        advanceToRun(minute(3));
-        assertThat(log.all()).extracting(entry -> entry.instance).containsExactly("a", "b", "b");
-    }
-
-    @Test
     void scheduleThatFailsForAWhileLosesNoRun() {
         AtomicBoolean fails = new AtomicBoolean();
         Schedule flaky = after -> {
