@@ -25,106 +25,41 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public abstract class MainRecipes implements BackendFixture.Factory {
 
     @Nested
-    final class LockSuite extends LockContract {
-        @Override
-        public BackendFixture newFixture() {
-            return MainRecipes.this.newFixture();
-        }
-    }
+    final class LockSuite extends LockContract implements InSuite {}
 
     @Nested
-    final class ReadWriteLockSuite extends ReadWriteLockContract {
-        @Override
-        public BackendFixture newFixture() {
-            return MainRecipes.this.newFixture();
-        }
-    }
+    final class ReadWriteLockSuite extends ReadWriteLockContract implements InSuite {}
 
     @Nested
-    final class MultiLockSuite extends MultiLockContract {
-        @Override
-        public BackendFixture newFixture() {
-            return MainRecipes.this.newFixture();
-        }
-    }
+    final class MultiLockSuite extends MultiLockContract implements InSuite {}
 
     @Nested
-    final class SemaphoreSuite extends SemaphoreContract {
-        @Override
-        public BackendFixture newFixture() {
-            return MainRecipes.this.newFixture();
-        }
-    }
+    final class SemaphoreSuite extends SemaphoreContract implements InSuite {}
 
     @Nested
-    final class RevocationSuite extends RevocationContract {
-        @Override
-        public BackendFixture newFixture() {
-            return MainRecipes.this.newFixture();
-        }
-    }
+    final class RevocationSuite extends RevocationContract implements InSuite {}
 
     @Nested
-    final class QueueIsolationSuite extends QueueIsolationContract {
-        @Override
-        public BackendFixture newFixture() {
-            return MainRecipes.this.newFixture();
-        }
-    }
+    final class QueueIsolationSuite extends QueueIsolationContract implements InSuite {}
 
     @Nested
-    final class LeaderElectionSuite extends LeaderElectionContract {
-        @Override
-        public BackendFixture newFixture() {
-            return MainRecipes.this.newFixture();
-        }
-    }
+    final class LeaderElectionSuite extends LeaderElectionContract implements InSuite {}
 
     @Nested
-    final class LeaderLatchSuite extends LeaderLatchContract {
-        @Override
-        public BackendFixture newFixture() {
-            return MainRecipes.this.newFixture();
-        }
-    }
+    final class LeaderLatchSuite extends LeaderLatchContract implements InSuite {}
 
     @Nested
-    final class LeaderWatcherSuite extends LeaderWatcherContract {
-        @Override
-        public BackendFixture newFixture() {
-            return MainRecipes.this.newFixture();
-        }
-    }
+    final class LeaderWatcherSuite extends LeaderWatcherContract implements InSuite {}
 
     @Nested
-    final class ConfigSuite extends ConfigContract {
-        @Override
-        public BackendFixture newFixture() {
-            return MainRecipes.this.newFixture();
-        }
-    }
+    final class ConfigSuite extends ConfigContract implements InSuite {}
 
     @Nested
-    final class CircuitBreakerSuite extends CircuitBreakerContract {
-        @Override
-        public BackendFixture newFixture() {
-            return MainRecipes.this.newFixture();
-        }
-    }
+    final class CircuitBreakerSuite extends CircuitBreakerContract implements InSuite {}
 
     @Nested
-    final class ScheduledJobSuite extends ScheduledJobContract {
-        @Override
-        public BackendFixture newFixture() {
-            return MainRecipes.this.newFixture();
-        }
-    }
+    final class ScheduledJobSuite extends ScheduledJobContract implements InSuite {}
 
     @Nested
-    final class JobDeploymentSuite extends JobDeploymentContract {
-        @Override
-        public BackendFixture newFixture() {
-            return MainRecipes.this.newFixture();
-        }
-    }
+    final class JobDeploymentSuite extends JobDeploymentContract implements InSuite {}
 }

@@ -35,178 +35,68 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public abstract class OtherRecipes implements BackendFixture.Factory {
 
     @Nested
-    final class GuardedBackendSuite extends GuardedBackendContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class GuardedBackendSuite extends GuardedBackendContract implements InSuite {}
 
     @Nested
-    final class ValueSuite extends ValueContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class ValueSuite extends ValueContract implements InSuite {}
 
     @Nested
-    final class IdSuite extends IdContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class IdSuite extends IdContract implements InSuite {}
 
     @Nested
-    final class TaskQueueSuite extends TaskQueueContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class TaskQueueSuite extends TaskQueueContract implements InSuite {}
 
     @Nested
-    final class TaskDeliverySuite extends TaskDeliveryContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class TaskDeliverySuite extends TaskDeliveryContract implements InSuite {}
 
     @Nested
-    final class BarrierSuite extends BarrierContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class BarrierSuite extends BarrierContract implements InSuite {}
 
     @Nested
-    final class BarrierDeploymentSuite extends BarrierDeploymentContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class BarrierDeploymentSuite extends BarrierDeploymentContract implements InSuite {}
 
     @Nested
-    final class LatchSuite extends LatchContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class LatchSuite extends LatchContract implements InSuite {}
 
     @Nested
-    final class GroupSuite extends GroupContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class GroupSuite extends GroupContract implements InSuite {}
 
     @Nested
-    final class DiscoverySuite extends DiscoveryContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class DiscoverySuite extends DiscoveryContract implements InSuite {}
 
     @Nested
-    final class ShardSuite extends ShardContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class ShardSuite extends ShardContract implements InSuite {}
 
     @Nested
-    final class ShardDeploymentSuite extends ShardDeploymentContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class ShardDeploymentSuite extends ShardDeploymentContract implements InSuite {}
 
     @Nested
-    final class ShardFailureSuite extends ShardFailureContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class ShardFailureSuite extends ShardFailureContract implements InSuite {}
 
     @Nested
-    final class CallbackExecutorSuite extends CallbackExecutorContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class CallbackExecutorSuite extends CallbackExecutorContract implements InSuite {}
 
     @Nested
-    final class AuditSuite extends AuditContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class AuditSuite extends AuditContract implements InSuite {}
 
     @Nested
-    final class CatalogSuite extends CatalogContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class CatalogSuite extends CatalogContract implements InSuite {}
 
     @Nested
-    final class EntryWatcherSuite extends EntryWatcherContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class EntryWatcherSuite extends EntryWatcherContract implements InSuite {}
 
     @Nested
-    final class FinishedLeaseSuite extends FinishedLeaseContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class FinishedLeaseSuite extends FinishedLeaseContract implements InSuite {}
 
     @Nested
-    final class ForeignTextSuite extends ForeignTextContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class ForeignTextSuite extends ForeignTextContract implements InSuite {}
 
     @Nested
-    final class HandleSuite extends HandleContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class HandleSuite extends HandleContract implements InSuite {}
 
     @Nested
-    final class GrowthSuite extends GrowthContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class GrowthSuite extends GrowthContract implements InSuite {}
 
     @Nested
-    final class FirstUseSuite extends FirstUseContract {
-        @Override
-        public BackendFixture newFixture() {
-            return OtherRecipes.this.newFixture();
-        }
-    }
+    final class FirstUseSuite extends FirstUseContract implements InSuite {}
 }
