@@ -348,6 +348,7 @@ class QuorateExtensionTest {
             })) {
                 assertThat((isLong ? ONE_HAS_ENDED : BOTH_LEAD).await(60, TimeUnit.SECONDS))
                         .isTrue();
+                assertThat(election.hasLeadership()).isTrue();
             }
         }
     }
