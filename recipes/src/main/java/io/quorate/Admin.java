@@ -12,9 +12,12 @@ import io.quorate.backup.internal.Backups;
 import io.quorate.backup.internal.PlaceSurvey;
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedCountDownLatch;
+import io.quorate.breaker.BreakerProjection;
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.client.AdminRequests;
+import io.quorate.config.ConfigCatalog;
+import io.quorate.config.ConfigKeys;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.internal.PortableConfig;
 import io.quorate.discovery.ServiceRegistration;
@@ -70,6 +73,7 @@ import java.util.concurrent.CompletableFuture;
  * {@link TimeoutExceededException}, and a change with {@link OutcomeUnknownException} because it may have happened.
  * Once the client is closed, futures fail with {@link SessionClosedException}.
  */
+@Incubating
 public final class Admin implements RecipeHost {
 
     /** The kinds of recipes. */
@@ -351,7 +355,7 @@ public final class Admin implements RecipeHost {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, BreakerSnapshot>> watchCircuitBreakers() {
-        return CircuitBreaker.watchAll(context);
+        return BreakerProjection.watchAll(context);
     }
 
     /**
@@ -409,7 +413,7 @@ public final class Admin implements RecipeHost {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, ConfigPublisher.Overview>> watchConfigs() {
-        return ConfigPublisher.watchAll(context);
+        return ConfigCatalog.watchAll(context);
     }
 
     /**
@@ -418,7 +422,7 @@ public final class Admin implements RecipeHost {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, List<ConfigPublisher.Status.Instance>>> watchConfigInstances() {
-        return ConfigPublisher.watchAllInstances(context);
+        return ConfigCatalog.watchAllInstances(context);
     }
 
     /** Writes a backup with the default options, see {@link #backup(Path, BackupOptions)}. */
@@ -556,7 +560,7 @@ public final class Admin implements RecipeHost {
                 LeaderElection.ROOT,
                 Membership.ROOT,
                 ScheduledJob.QUEUES,
-                ConfigPublisher.INSTANCES);
+                ConfigKeys.INSTANCES);
         Backups.Recipes recipes = new Backups.Recipes(
                 queueRoots,
                 entry -> StoredTask.portableValue(entry)

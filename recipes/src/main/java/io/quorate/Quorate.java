@@ -2,6 +2,7 @@ package io.quorate;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.breaker.BreakerRegistry;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.client.ClientLifecycle;
 import io.quorate.config.ConfigPublisher;
@@ -105,6 +106,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /** Returns the operations for operators and their tools. */
+    @Incubating
     public Admin admin() {
         return admin;
     }
@@ -126,13 +128,13 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
     /**
      * Returns this client's circuit breaker of the given name. It shares its trial calls with those of the same name,
-     * backend and namespace. If this client has none, starts one with the default options.
-     * {@link CircuitBreaker#of(RecipeHost, String, io.quorate.breaker.CircuitBreakerOptions)} takes others.
+     * backend and namespace. If this client has none, starts one with the default options. {@link CircuitBreaker#of}
+     * takes others, and says when this method waits.
      *
      * @throws SessionClosedException if this client is closed
      */
     public CircuitBreaker circuitBreaker(String name) {
-        return CircuitBreaker.of(this, name);
+        return BreakerRegistry.of(this).get(name, null);
     }
 
     /**

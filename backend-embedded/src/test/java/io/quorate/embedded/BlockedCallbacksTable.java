@@ -174,9 +174,6 @@ final class BlockedCallbacksTable {
                         "ConfigWatcher.Builder.require",
                         user -> watch(user, config(user).require(value -> user.returning(true), "a rule"))),
                 new Row(
-                        "ConfigWatcher.Builder.clock",
-                        user -> watch(user, config(user).clock(() -> user.returning(NOW)))),
-                new Row(
                         "ConfigWatcher.onChange",
                         user -> watch(user, config(user)).onChange(user::returning)),
                 new Row("ConfigWatcher.onRejection", user -> {
@@ -193,15 +190,7 @@ final class BlockedCallbacksTable {
         return List.of(
                 new Row("CircuitBreaker.execute", user -> breaker(user).execute(() -> user.returning(1))),
                 new Row("CircuitBreaker.executeAsync", user -> breaker(user).executeAsync(() -> user.stage(1))),
-                new Row(
-                        "CircuitBreaker.decorateRunnable",
-                        user -> breaker(user).decorateRunnable(user::block).run()),
-                new Row(
-                        "CircuitBreaker.decorateSupplier",
-                        user -> breaker(user)
-                                .decorateSupplier(() -> user.stage(1))
-                                .get()
-                                .join()),
+                new Row("CircuitBreaker.run", user -> breaker(user).run(user::block)),
                 new Row("CircuitBreaker.onChange", user -> breaker(user).onChange(user::returning)),
                 new Row(
                         "CircuitBreakerOptions.Builder.ignoreException",

@@ -150,7 +150,7 @@ final class BlockedCallbacksTest {
                         .build())
                 .join();
         client.lock("free").runAsync(CompletableFuture::completedFuture).join();
-        client.circuitBreaker("new-" + users.size()).decorateRunnable(() -> {}).run();
+        client.circuitBreaker("new-" + users.size()).run(() -> {});
         CompletableFuture<Boolean> timer = new CompletableFuture<>();
         client.context().schedule(Duration.ZERO, () -> timer.complete(true));
         timer.join();

@@ -40,7 +40,7 @@ final class OutageRun {
                     .namespace(Key.of(isShared ? "all" : "alone-" + i))
                     .callbackExecutor(world.time().newEventLoop("instance-" + i))
                     .openAsync(world.newBackend()));
-            world.await(CircuitBreaker.connect(client));
+            world.await(CircuitBreaker.connectAsync(client));
             breakers.add(library.create(client, isShared));
         }
         this.beginNanos = world.time().ticker().nanos()

@@ -10,6 +10,7 @@ import io.quorate.breaker.Circuit.Outcome;
 import io.quorate.breaker.CircuitBreaker.State;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.Printable;
 import io.quorate.recipe.Listeners;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
@@ -55,7 +56,6 @@ final class BackendCircuit {
     /** One list for each subscription, because each has an executor of its own. */
     private final List<Listeners<BreakerEvent.Changed>> listeners = new ArrayList<>();
 
-    private volatile long lastNanos;
     private volatile boolean closed;
     private volatile BreakerEvent.Changed lastChange;
     /** The time of the next check, or the deadline of the present check or probe. */
@@ -72,21 +72,9 @@ final class BackendCircuit {
         this.backend = backend;
         this.options = options;
         this.ticker = ticker;
-        this.circuit = new Circuit(options.circuit(), lock, this::nanos, this::changed);
+        this.circuit = new Circuit(options.circuit(), lock, ticker::nanos, this::changed);
         this.lastChange = change(State.CLOSED, State.CLOSED, "nothing is wrong");
-        this.dueNanos = nanos() + options.describeInterval().toNanos();
-    }
-
-    /** Returns the time, or the last reading if the user's ticker throws. */
-    private long nanos() {
-        try {
-            long now = ticker.nanos();
-            lastNanos = now;
-            return now;
-        } catch (Throwable e) {
-            log.error("The ticker of the {} threw; its last reading is used", this, e);
-            return lastNanos;
-        }
+        this.dueNanos = ticker.nanos() + options.describeInterval().toNanos();
     }
 
     /** Returns a guarded session. */
@@ -99,7 +87,7 @@ final class BackendCircuit {
 
     /** Begins an operation and counts its end. Returns null, and begins nothing, if the circuit is not closed. */
     <T> @Nullable CompletableFuture<T> tryStart(Supplier<CompletableFuture<T>> operation) {
-        if (circuit.state() != State.CLOSED && nanos() - dueNanos >= 0) {
+        if (circuit.state() != State.CLOSED && ticker.nanos() - dueNanos >= 0) {
             // A blocked event loop must not keep the circuit open.
             lock.run(this::tick);
         }
@@ -128,7 +116,7 @@ final class BackendCircuit {
     private void end(Call call, Outcome outcome) {
         // An operation that was already slow when its caller gave up still counts as slow.
         boolean wasSlow = outcome == Outcome.IGNORED
-                && nanos() - call.startNanos()
+                && ticker.nanos() - call.startNanos()
                         >= options.circuit().slowCallDurationThreshold().toNanos();
         if (!closed) {
             circuit.end(call, wasSlow ? Outcome.SUCCESS : outcome);
@@ -142,14 +130,14 @@ final class BackendCircuit {
         Duration retryAfter = retryAfter();
         return new BackendUnavailableException(
                 BackendUnavailableException.Reason.UNREACHABLE,
-                "the " + this + " is " + BreakerText.of(seen.to()) + ", because " + seen.reason()
+                "the " + this + " is " + Printable.nameOf(seen.to()) + ", because " + seen.reason()
                         + "; the operation was not sent, try again in " + Durations.format(retryAfter),
                 retryAfter,
                 null);
     }
 
     private Duration retryAfter() {
-        return Duration.ofNanos(Math.max(1_000_000, dueNanos - nanos()));
+        return Duration.ofNanos(Math.max(1_000_000, dueNanos - ticker.nanos()));
     }
 
     // ---------------------------------------------------------------- checks and probes, all under the lock
@@ -159,7 +147,7 @@ final class BackendCircuit {
         if (closed) {
             return;
         }
-        long now = nanos();
+        long now = ticker.nanos();
         circuit.advance();
         if (now - dueNanos >= 0) {
             dueNanos = now + options.describeInterval().toNanos();
@@ -175,7 +163,7 @@ final class BackendCircuit {
     private void tickAt(long nanos) {
         dueNanos = nanos;
         if (!closed) {
-            sessions.tickAfter(Duration.ofNanos(nanos - nanos()));
+            sessions.tickAfter(Duration.ofNanos(nanos - ticker.nanos()));
         }
     }
 
@@ -214,7 +202,7 @@ final class BackendCircuit {
             // Without a session, a wrong decision harms no operation.
             circuit.end(trial, Outcome.SUCCESS);
         } else {
-            tickAt(nanos() + options.circuit().probeTimeout().toNanos());
+            tickAt(ticker.nanos() + options.circuit().probeTimeout().toNanos());
             ask(() -> reader.get(CircuitBreaker.ROOT, Read.LATEST), (entry, failure) -> {
                 // If the session has ended, the circuit stays half-open and the next tick probes again.
                 Outcome outcome = BackendHealth.outcome(failure);
@@ -267,11 +255,11 @@ final class BackendCircuit {
         finding = null;
         badChecks = 0;
         abandonRequest();
-        tickAt(nanos()
+        tickAt(ticker.nanos()
                 + (state == State.OPEN
                         ? circuit.waitNanos()
                         : options.describeInterval().toNanos()));
-        lock.afterRelease(() -> log.info("The {} is {} now: {}", this, BreakerText.of(state), event.reason()));
+        lock.afterRelease(() -> log.info("The {} is {} now: {}", this, Printable.nameOf(state), event.reason()));
         listeners.forEach(each -> each.notify(event));
     }
 

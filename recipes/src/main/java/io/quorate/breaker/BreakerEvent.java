@@ -1,9 +1,11 @@
 package io.quorate.breaker;
 
+import io.quorate.Incubating;
 import io.quorate.QuorateListener;
 import io.quorate.internal.Printable;
 
 /** An event of a circuit breaker. A {@link QuorateListener} receives it. Later releases may add events. */
+@Incubating
 public sealed interface BreakerEvent extends QuorateListener.Event {
 
     /** Returns the {@linkplain QuorateListener.Event#familyOf family} of the name. */

@@ -8,6 +8,7 @@ import io.quorate.breaker.CircuitBreaker.Change;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.breaker.CircuitBreaker.State;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.Printable;
 import io.quorate.recipe.Listeners;
 import io.quorate.recipe.RecipeContext;
 import java.util.Optional;
@@ -65,8 +66,8 @@ final class BreakerEvents {
             lock.report(() -> log.info(
                     "Circuit breaker '{}' is {} now, and was {}; {}",
                     name,
-                    BreakerText.of(next),
-                    BreakerText.of(before),
+                    Printable.nameOf(next),
+                    Printable.nameOf(before),
                     reason));
         }
         listeners.notify(new Change(name, before, next, nextOverride));

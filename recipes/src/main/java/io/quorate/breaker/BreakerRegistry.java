@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The registry refers to a breaker weakly, unless it has a listener or was used lately. So an application may derive
  * names from its data, and never has to close a breaker that other code still uses.
  */
-final class BreakerRegistry {
+public final class BreakerRegistry {
 
     private static final CircuitBreakerOptions DEFAULTS =
             CircuitBreakerOptions.builder().build();
@@ -56,9 +57,25 @@ final class BreakerRegistry {
         watch.onCleanup(this::forgetUnused);
     }
 
-    static BreakerRegistry of(RecipeHost host) {
+    public static BreakerRegistry of(RecipeHost host) {
         BreakerWatch watch = BreakerWatch.of(host);
         return host.context().shared(BreakerRegistry.class, context -> new BreakerRegistry(watch));
+    }
+
+    /** Throws an {@link io.quorate.InvalidKeyException} unless a name and the keys below it are valid. */
+    static void requireValidName(String name) {
+        BreakerEntries.rootOf(name);
+    }
+
+    /** Starts the watch. The future completes on the event loop when the client knows the shared states. */
+    CompletableFuture<Void> connect() {
+        return watch.connect().copy();
+    }
+
+    /** Starts the watch, and waits for the shared states at most for the operation timeout. */
+    void awaitConnection() throws InterruptedException {
+        watch.connect();
+        watch.awaitEntries(context.operationTimeout());
     }
 
     /**
@@ -68,7 +85,7 @@ final class BreakerRegistry {
      * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
      * @throws IllegalArgumentException if there is one that began with other options, apart from the predicates
      */
-    CircuitBreaker get(String written, @Nullable CircuitBreakerOptions options) {
+    public CircuitBreaker get(String written, @Nullable CircuitBreakerOptions options) {
         requireNonNull(written, "name");
         context.ensureNotClosed();
         String name = written.startsWith("/") ? written.substring(1) : written;
@@ -104,10 +121,11 @@ final class BreakerRegistry {
         return reference == null ? null : reference.get();
     }
 
-    List<SharedCircuitBreaker> all() {
+    /** Returns the breakers that are still reachable. */
+    List<CircuitBreaker> all() {
         return watch.lock()
                 .call(() -> byRoot.values().stream()
-                        .map(WeakReference::get)
+                        .<CircuitBreaker>map(WeakReference::get)
                         .filter(Objects::nonNull)
                         .toList());
     }

@@ -2,6 +2,7 @@ package io.quorate.breaker;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Incubating;
 import io.quorate.breaker.CircuitBreaker.CallCounts;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param overrideEndsAt when the override expires, by the clock of the client that has set it
  * @param instances the instances that had a call in the last five minutes
  */
+@Incubating
 public record BreakerSnapshot(
         Optional<ManualOverride> override, Optional<Instant> overrideEndsAt, List<Instance> instances) {
 

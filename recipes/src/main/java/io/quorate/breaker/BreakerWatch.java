@@ -144,16 +144,20 @@ final class BreakerWatch {
         boolean isConnected = session != null && session.state() == SessionState.CONNECTED;
         Duration timeout = isConnected ? context.operationTimeout() : WAIT_WITHOUT_CONNECTION;
         try {
-            context.await(
-                    timeout,
-                    firstBatch::copy,
-                    () -> new TimeoutExceededException("reading their states", timeout, "no answer"));
+            awaitEntries(timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (QuorateException e) {
             hasWaited = true;
             log.warn("The circuit breakers decide alone until the backend answers: {}", e.getMessage());
         }
+    }
+
+    void awaitEntries(Duration timeout) throws InterruptedException {
+        context.await(
+                timeout,
+                firstBatch::copy,
+                () -> new TimeoutExceededException("reading the states of the circuit breakers", timeout, "no answer"));
     }
 
     private CompletableFuture<Void> onClientClosing() {

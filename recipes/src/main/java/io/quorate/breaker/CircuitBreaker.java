@@ -4,24 +4,20 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.ForAuthors;
+import io.quorate.Incubating;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
-import io.quorate.Watcher;
 import io.quorate.internal.Durations;
 import io.quorate.internal.Printable;
-import io.quorate.recipe.CachingWatcher;
-import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHost;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -63,23 +59,11 @@ public interface CircuitBreaker {
     Key ROOT = Key.of("/breakers");
 
     /**
-     * Returns the client's circuit breaker of a name, whatever its options. If the client has none, starts one with the
-     * default options.
+     * Returns the client's circuit breaker of a name. If the client has none, starts one with the given options.
      *
      * <p>The first breaker of a client waits for the overrides, so that its first call obeys them. It waits at most for
      * the operation timeout, or one second without a connection, and then decides alone. It does not wait in a
-     * callback, or after {@link #connect}.
-     *
-     * @throws InvalidKeyException if the name breaks the grammar of keys
-     * @throws SessionClosedException if the client is closed
-     */
-    static CircuitBreaker of(RecipeHost host, String name) {
-        return BreakerRegistry.of(host).get(name, null);
-    }
-
-    /**
-     * Returns the client's circuit breaker of a name. If the client has none, starts one with the given options. Waits
-     * like {@link #of(RecipeHost, String)}.
+     * callback, or after {@link #connectAsync}.
      *
      * @throws IllegalArgumentException if the breaker began with other options in this client. The predicates are not
      *     compared, because a lambda may be another object each time
@@ -95,25 +79,37 @@ public interface CircuitBreaker {
      *
      * @throws io.quorate.SessionClosedException if the client is closed
      */
+    @ForAuthors
     static List<CircuitBreaker> allOf(RecipeHost host) {
         host.context().ensureNotClosing();
-        return List.copyOf(BreakerRegistry.of(host).all());
+        return BreakerRegistry.of(host).all();
     }
 
     /**
-     * Reads the shared states in the background, for code that must not block. After this call, {@link #of} never
-     * waits, and breakers decide alone until the future completes.
+     * Reads the shared states in the background, for code that must not block. After this call, creating a breaker
+     * never waits, and breakers decide alone until the future completes.
      *
      * @return completes on the callback executor when the client knows the states. It never completes while the backend
      *     is down, so wait with a timeout. It fails with {@link SessionClosedException} if the client is closed
      */
-    static CompletableFuture<Void> connect(RecipeHost host) {
+    @Incubating
+    static CompletableFuture<Void> connectAsync(RecipeHost host) {
         try {
-            return host.context()
-                    .onCallbackExecutor(BreakerWatch.of(host).connect().copy());
+            return host.context().onCallbackExecutor(BreakerRegistry.of(host).connect());
         } catch (SessionClosedException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /**
+     * Like {@link #connectAsync}, but waits at most for the operation timeout of the client.
+     *
+     * @throws io.quorate.TimeoutExceededException if the backend did not answer in time
+     * @throws InterruptedException if the thread is interrupted while it waits
+     */
+    @Incubating
+    static void connect(RecipeHost host) throws InterruptedException {
+        BreakerRegistry.of(host).awaitConnection();
     }
 
     /**
@@ -123,24 +119,12 @@ public interface CircuitBreaker {
     @ForAuthors
     static String nameFor(String text) {
         try {
-            BreakerEntries.rootOf(requireNonNull(text, "text"));
+            BreakerRegistry.requireValidName(requireNonNull(text, "text"));
             return text;
         } catch (InvalidKeyException e) {
             String readable = text.substring(0, Math.min(text.length(), 100)).replaceAll("\\W", "_");
             return readable + "-" + UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
         }
-    }
-
-    /**
-     * Watches what the instances of each circuit breaker publish. The state maps the names of the breakers that have
-     * recent calls or an override. For tools, which need no breaker of their own.
-     *
-     * @throws SessionClosedException if the client is closed
-     */
-    @ForAuthors
-    static Watcher<SortedMap<String, BreakerSnapshot>> watchAll(RecipeHost host) {
-        return CachingWatcher.start(
-                host, "all circuit breakers", ROOT.toString(), ROOT, Projection.byName(ROOT, BreakerProjection::new));
     }
 
     /** Like {@link #override(ManualOverride)}, for tools. Starts no breaker. */
@@ -171,6 +155,7 @@ public interface CircuitBreaker {
      * Returns the state and the counts of this instance, for health checks, metrics and display. Costs no backend
      * operation.
      */
+    @Incubating
     View view();
 
     /** Returns the state that decides about the calls of this instance. Costs no backend operation. */
@@ -187,9 +172,12 @@ public interface CircuitBreaker {
      *
      * @return the result of the call
      * @throws CircuitBreakerOpenException if the breaker rejects the call, which is then not made
-     * @throws Exception if the call throws it
+     * @throws E if the call throws it
      */
-    <T extends @Nullable Object> T execute(Callable<T> call) throws Exception;
+    <T extends @Nullable Object, E extends Exception> T execute(Work<T, E> call) throws E;
+
+    /** Like {@link #execute}, for a call without a result. */
+    <E extends Exception> void run(Task<E> call) throws E;
 
     /**
      * Makes an asynchronous call, unless the breaker rejects it. The returned future completes on the thread that
@@ -213,32 +201,15 @@ public interface CircuitBreaker {
      */
     Permission acquirePermission();
 
-    /** Returns a callable that makes the call through this breaker each time. */
-    default <T extends @Nullable Object> Callable<T> decorateCallable(Callable<T> call) {
-        requireNonNull(call, "call");
-        return () -> execute(call);
-    }
-
-    /** Returns a supplier that makes the call through this breaker each time. */
-    <T extends @Nullable Object> Supplier<T> decorateSupplier(Supplier<T> call);
-
-    /** Returns a runnable that makes the call through this breaker each time. */
-    Runnable decorateRunnable(Runnable call);
-
-    /** Returns a supplier that makes the asynchronous call through this breaker each time. */
-    default <T extends @Nullable Object> Supplier<CompletableFuture<T>> decorateAsync(
-            Supplier<? extends CompletionStage<T>> call) {
-        requireNonNull(call, "call");
-        return () -> executeAsync(call);
-    }
-
     /**
      * Overrides the breaker for all instances, and replaces an earlier override. The future completes on the callback
      * executor of the client when the override is committed. Each instance obeys it when it sees it.
      */
+    @Incubating
     CompletableFuture<Void> overrideAsync(ManualOverride override);
 
     /** Ends an override for all instances, if there is one. Otherwise like {@link #overrideAsync}. */
+    @Incubating
     CompletableFuture<Void> clearOverrideAsync();
 
     /**
@@ -249,6 +220,7 @@ public interface CircuitBreaker {
      * @throws BackendUnavailableException if there is no session; nothing was changed
      * @throws IllegalStateException if the caller runs on an event loop, which would wait for itself
      */
+    @Incubating
     void override(ManualOverride override) throws InterruptedException;
 
     /**
@@ -259,6 +231,7 @@ public interface CircuitBreaker {
      * @throws BackendUnavailableException if there is no session; nothing was changed
      * @throws IllegalStateException if the caller runs on an event loop, which would wait for itself
      */
+    @Incubating
     void clearOverride() throws InterruptedException;
 
     /**
@@ -269,6 +242,20 @@ public interface CircuitBreaker {
      * @throws SessionClosedException if the client is closed
      */
     Subscription onChange(Consumer<? super Change> listener);
+
+    /** A call that returns a result, and may throw one kind of checked exception. */
+    @FunctionalInterface
+    interface Work<T extends @Nullable Object, E extends Exception> {
+        /** Makes the call. */
+        T call() throws E;
+    }
+
+    /** A call without a result, which may throw one kind of checked exception. */
+    @FunctionalInterface
+    interface Task<E extends Exception> {
+        /** Makes the call. */
+        void run() throws E;
+    }
 
     /** The state of a circuit breaker. */
     enum State {
@@ -291,6 +278,7 @@ public interface CircuitBreaker {
      * @param rejected the number of calls that this instance has rejected
      * @param retryAfter the time until a call may pass again; empty if calls pass
      */
+    @Incubating
     record View(
             String name,
             State state,
@@ -312,6 +300,7 @@ public interface CircuitBreaker {
      * @param failures the calls that failed
      * @param slow the calls that took longer than the threshold for slow calls, whether they failed or not.
      */
+    @Incubating
     record CallCounts(long calls, long failures, long slow) {
 
         /** No calls. */
@@ -340,7 +329,13 @@ public interface CircuitBreaker {
      *     changed
      * @param override the override that holds now, if there is one
      */
-    record Change(String name, State from, State to, Optional<ManualOverride> override) {
+    record Change(
+            String name, State from, State to, @Incubating Optional<ManualOverride> override) {
+
+        /** Creates a change. Later releases may add components. */
+        @ForAuthors
+        public Change {}
+
         @Override
         public String toString() {
             return Printable.describe(this);
@@ -377,6 +372,7 @@ public interface CircuitBreaker {
      * @param reason the reason, for people: 1 to {@value #MAX_REASON} printable characters, not blank
      * @param timeToLive how long the override holds: whole milliseconds, 1 millisecond to 36,500 days
      */
+    @Incubating
     record ManualOverride(Mode mode, String reason, Duration timeToLive) {
 
         /** The greatest length of a reason. */

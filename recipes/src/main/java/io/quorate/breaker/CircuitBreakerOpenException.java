@@ -2,6 +2,7 @@ package io.quorate.breaker;
 
 import io.quorate.QuorateException;
 import io.quorate.internal.Durations;
+import io.quorate.internal.Printable;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ public final class CircuitBreakerOpenException extends QuorateException {
             String name, CircuitBreaker.State state, @Nullable String reason, Duration retryAfter) {
         super(
                 Outcome.DID_NOT_HAPPEN,
-                "circuit breaker '" + name + "' is " + BreakerText.of(state)
+                "circuit breaker '" + name + "' is " + Printable.nameOf(state)
                         + (reason == null ? "" : ", forced by an override: " + reason)
                         + "; the call was not made, try again in "
                         + Durations.format(retryAfter),

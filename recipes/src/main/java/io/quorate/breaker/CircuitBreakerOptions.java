@@ -3,6 +3,7 @@ package io.quorate.breaker;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.internal.Durations;
@@ -162,8 +163,9 @@ public final class CircuitBreakerOptions {
         return values.slidingWindowType == SlidingWindowType.COUNT_BASED;
     }
 
-    /** Returns how long the breaker stays open after a number of failed rounds. */
-    long waitNanos(int round) {
+    /** Returns the nanoseconds for which the breaker stays open after a number of failed trials. */
+    @ForAuthors
+    public long waitNanos(int round) {
         return values.waits.get(Math.min(round, values.waits.size() - 1)).toNanos();
     }
 
@@ -219,9 +221,10 @@ public final class CircuitBreakerOptions {
         return asList().hashCode();
     }
 
-    /** Predicates cannot be compared: a lambda that captures a variable is another object each time. */
+    /** Returns whether all other options are equal. A lambda that captures a variable is another object each time. */
+    @ForAuthors
     @SuppressWarnings("ReferenceEquality") // Only a shortcut.
-    boolean equalsWithoutPredicates(CircuitBreakerOptions other) {
+    public boolean equalsWithoutPredicates(CircuitBreakerOptions other) {
         return this == other || withoutPredicates().equals(other.withoutPredicates());
     }
 

@@ -6,11 +6,11 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
+import io.quorate.internal.Printable;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.Update;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -82,7 +82,7 @@ final class Overrides {
     }
 
     private static String describe(ManualOverride override) {
-        return override.mode().name().toLowerCase(Locale.ROOT).replace('_', '-') + " for "
+        return Printable.nameOf(override.mode()) + " for "
                 + override.timeToLive().toSeconds() + " s";
     }
 }

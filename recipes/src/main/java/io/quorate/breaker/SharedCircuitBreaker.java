@@ -11,7 +11,6 @@ import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -35,11 +34,6 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
      * @param hadEvidence whether most other instances were failing when the call began
      */
     private record Call(Circuit.@Nullable Call counted, boolean hadEvidence) {}
-
-    /** The code of a call, which may throw one kind of checked exception. */
-    private interface Work<T extends @Nullable Object, E extends Exception> {
-        T run() throws E;
-    }
 
     private final String name;
     private final RecipeContext context;
@@ -179,7 +173,7 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
         Call call = admit();
         T result;
         try {
-            result = work.run();
+            result = work.call();
         } catch (Throwable failure) {
             end(call, Outcomes.ofFailure(failure, this));
             throw failure;
@@ -189,20 +183,14 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
     }
 
     @Override
-    public <T extends @Nullable Object> T execute(Callable<T> call) throws Exception {
-        return call(requireNonNull(call, "call")::call, true);
+    public <T extends @Nullable Object, E extends Exception> T execute(Work<T, E> call) throws E {
+        return call(requireNonNull(call, "call"), true);
     }
 
     @Override
-    public <T extends @Nullable Object> Supplier<T> decorateSupplier(Supplier<T> call) {
+    public <E extends Exception> void run(Task<E> call) throws E {
         requireNonNull(call, "call");
-        return () -> call(call::get, true);
-    }
-
-    @Override
-    public Runnable decorateRunnable(Runnable call) {
-        requireNonNull(call, "call");
-        return () -> call(
+        call(
                 () -> {
                     call.run();
                     return true;

@@ -2,7 +2,6 @@ package io.quorate.breaker;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.breaker.BreakerEntries.Peer;
 import io.quorate.breaker.CircuitBreaker.CallCounts;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for use by many threads. No method waits for the backend, and a breaker with regular calls takes no lock.
  */
-@ForAuthors
 public final class Sharing implements AutoCloseable {
 
     /** An instance without a call for so long withdraws its report. */
@@ -92,8 +90,8 @@ public final class Sharing implements AutoCloseable {
     }
 
     /**
-     * Connects a closed breaker, until it is garbage or the result is closed. Waits like
-     * {@link CircuitBreaker#of(RecipeHost, String)}, so that {@link #override()} is right from the first call.
+     * Connects a closed breaker, until it is garbage or the result is closed. Waits like {@link CircuitBreaker#of}, so
+     * that {@link #override()} is right from the first call.
      *
      * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
      * @throws io.quorate.SessionClosedException if the client is closed

@@ -3,6 +3,7 @@ package io.quorate.config;
 import io.quorate.Bytes;
 import io.quorate.config.ConfigPublisher.Difference;
 import io.quorate.config.ConfigPublisher.Status.Instance;
+import io.quorate.config.InstanceEntry.Reply;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -24,27 +25,13 @@ import java.util.stream.Stream;
 record Answers(List<Reply> replies, List<Instance> silent) {
 
     /**
-     * The answer of one instance.
-     *
-     * @param instance its status at the time of the answer
-     * @param plainKeys the keys of the candidate that it reads as plain values
-     * @param secretKeys the keys that it reads as secrets
-     * @param use the part of the change that it uses, if the candidate is a canary for a share of the instances
-     */
-    record Reply(
-            Instance instance,
-            ConfigCheck.Answer answer,
-            Set<String> plainKeys,
-            Set<String> secretKeys,
-            ChangeUse use) {}
-
-    /**
      * Applies the rules to an update.
      *
      * @param base the entries that the update changes: the published ones, or those of a rollback or a promotion
      * @param obstacle why it cannot be published although the instances may accept it, such as a running canary
      */
-    ConfigCheck decide(ConfigUpdate update, ConfigEntries base, Difference difference, Optional<String> obstacle) {
+    ConfigCheck decide(PublishRequest request, ConfigEntries base, Difference difference, Optional<String> obstacle) {
+        ConfigUpdate update = request.update();
         ConfigEntries after = difference.to().entries();
         List<ConfigCheck.Answer> answers = replies.stream().map(Reply::answer).toList();
         Map<String, Boolean> isTypo = new HashMap<>();
@@ -53,10 +40,12 @@ record Answers(List<Reply> replies, List<Instance> silent) {
             Stream<String> mistyped = answer.unknownKeys().entrySet().stream()
                     .filter(unknown -> isTypo.computeIfAbsent(
                             unknown.getKey(),
-                            key -> isNew(key, base, after) && !covers(update.laterKeys(), key) && isUnknownToAll(key)))
+                            key -> isNew(key, base, after)
+                                    && !covers(update.options().laterKeys(), key)
+                                    && isUnknownToAll(key)))
                     .map(unknown -> unknown.getKey() + ": " + unknown.getValue());
             Stream<String> untried = answer.restartKeys().stream()
-                    .filter(key -> !update.rollout().isEmpty() && !isWaitingForRestart(key, base, after))
+                    .filter(key -> !request.rollout().isEmpty() && !isWaitingForRestart(key, base, after))
                     .map(key -> key + ": it may need a restart, so a rollout cannot try it; publish it apart");
             Stream.of(answer.refusal().stream(), mistyped, untried)
                     .flatMap(Function.identity())
@@ -67,9 +56,9 @@ record Answers(List<Reply> replies, List<Instance> silent) {
         List<String> reasons = new ArrayList<>(obstacle.stream().toList());
         ownersByReason.forEach((reason, owners) -> reasons.add(String.join(", ", owners) + ": " + reason));
         if (answers.isEmpty()) {
-            reasons.addAll(update.possibleRepetitions(base, after));
+            reasons.addAll(possibleRepetitions(update, base, after));
         }
-        if (update.requiresAnswer() && answers.isEmpty() && !silent.isEmpty()) {
+        if (update.options().requiresAnswer() && answers.isEmpty() && !silent.isEmpty()) {
             reasons.add("no instance has checked it in time");
         }
         return new ConfigCheck(
@@ -79,6 +68,21 @@ record Answers(List<Reply> replies, List<Instance> silent) {
     /** Returns the instances that have answered. */
     List<Instance> answering() {
         return replies.stream().map(Reply::instance).toList();
+    }
+
+    /** Names each key that an update adds beside one that may be another spelling of it. */
+    private static List<String> possibleRepetitions(ConfigUpdate update, ConfigEntries base, ConfigEntries after) {
+        Map<List<String>, String> kept = new HashMap<>();
+        base.keys().stream()
+                .filter(key -> update.options().base() != ConfigUpdate.Base.NOTHING
+                        && after.keys().contains(key))
+                .forEach(key -> kept.put(KeySpelling.relaxedPath(key), key));
+        return after.keys().stream()
+                .filter(key -> !base.keys().contains(key) && kept.containsKey(KeySpelling.relaxedPath(key)))
+                .map(key -> key + ": no instance has said whether it differs from '"
+                        + kept.get(KeySpelling.relaxedPath(key))
+                        + "'; use that spelling, or force the update to have both")
+                .toList();
     }
 
     /** Returns whether the update brings a key. One that was published before must not stop later updates. */
@@ -107,9 +111,11 @@ record Answers(List<Reply> replies, List<Instance> silent) {
 
     /** Returns whether one of some keys is a key, or lies above it. */
     private static boolean covers(Set<String> keys, String key) {
-        List<String> path = KeyTree.segments(key);
+        List<String> path = KeySpelling.segments(key);
         return keys.contains(key)
-                || keys.stream().map(KeyTree::segments).anyMatch(other -> Collections.indexOfSubList(path, other) == 0);
+                || keys.stream()
+                        .map(KeySpelling::segments)
+                        .anyMatch(other -> Collections.indexOfSubList(path, other) == 0);
     }
 
     private Set<String> plainKeys() {

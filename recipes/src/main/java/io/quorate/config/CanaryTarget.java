@@ -2,7 +2,6 @@ package io.quorate.config;
 
 import io.quorate.SessionId;
 import io.quorate.config.ConfigPublisher.Status.Instance;
-import io.quorate.internal.Printable;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,13 +27,6 @@ sealed interface CanaryTarget {
 
     /** Instances by their owner names or sessions. */
     record Named(List<String> names) implements CanaryTarget {
-
-        public Named {
-            if (names.isEmpty()) {
-                throw new IllegalArgumentException("a canary needs at least one instance");
-            }
-            names = names.stream().map(Printable::printable).distinct().sorted().toList();
-        }
 
         @Override
         public boolean considers(Instance instance) {
@@ -73,14 +65,7 @@ sealed interface CanaryTarget {
      * A number of the instances that use the change, or a percentage that is rounded up. Each part of the change gets
      * at least one instance, or its own percentage. The canary keeps the instances that it has.
      */
-    record Share(int amount, boolean isPercent) implements CanaryTarget {
-
-        public Share {
-            if (amount < 1 || (isPercent && amount > 100)) {
-                throw new IllegalArgumentException("a canary needs at least 1 instance, or between 1 and 100 percent,"
-                        + " but this one has " + amount + (isPercent ? " percent" : ""));
-            }
-        }
+    record Share(Rollout.Step size) implements CanaryTarget {
 
         @Override
         public List<SessionId> choose(List<Instance> running, Witnesses witnesses, List<SessionId> before) {
@@ -94,12 +79,12 @@ sealed interface CanaryTarget {
                     .distinct()
                     .sorted(Comparator.comparingInt(List::size))
                     .forEach(users -> fill(chosen, users, 1));
-            fill(chosen, witnesses.all(), amount);
+            fill(chosen, witnesses.all(), size.amount());
             return List.copyOf(chosen);
         }
 
         private void fill(Set<SessionId> chosen, List<SessionId> users, int number) {
-            long wanted = isPercent ? (users.size() * (long) amount + 99) / 100 : number;
+            long wanted = size.isPercent() ? (users.size() * (long) size.amount() + 99) / 100 : number;
             long missing = wanted - users.stream().filter(chosen::contains).count();
             chosen.addAll(users.stream()
                     .filter(user -> !chosen.contains(user))

@@ -7,6 +7,7 @@ import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
 import io.quorate.config.ConfigPublisher.Status.Instance;
+import io.quorate.config.InstanceEntry.Reply;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.SerialExecutor;
 import io.quorate.recipe.Timer;
@@ -42,7 +43,7 @@ final class CheckRequest implements WatchListener {
     /** The instances by the keys of their tickets. */
     private final Map<Key, Instance> waiting = new TreeMap<>();
 
-    private final List<Answers.Reply> replies = new ArrayList<>();
+    private final List<Reply> replies = new ArrayList<>();
 
     /** The revision at which the candidate was written, which no other candidate has. */
     private long id;

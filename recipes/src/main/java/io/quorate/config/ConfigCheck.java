@@ -2,6 +2,7 @@ package io.quorate.config;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Incubating;
 import io.quorate.internal.Printable;
 import java.util.Collections;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
  * @param plainKeys the keys of the candidate whose values a tool may show: an instance reads them as plain values, and
  *     none as a {@link Secret}
  */
+@Incubating
 public record ConfigCheck(
         ConfigPublisher.Difference difference,
         List<Answer> answers,

@@ -30,6 +30,7 @@ public interface ConfigCodec<T> {
      * @param keys receives the reports, also if the method throws afterwards
      * @throws InvalidConfigException if anything else than an unknown key is wrong
      */
+    @Incubating
     default T decode(ConfigEntries entries, KeyReport keys) {
         return decode(entries);
     }
@@ -39,11 +40,13 @@ public interface ConfigCodec<T> {
      * {@link ConfigWatcher#current()} may return while the backend cannot be reached. True for the codecs of records,
      * and otherwise false by default.
      */
+    @Incubating
     default boolean hasDefaults() {
         return false;
     }
 
     /** Receives how a codec uses the keys of a configuration. Valid only during the call that it was passed to. */
+    @Incubating
     interface KeyReport {
 
         /**
@@ -75,11 +78,9 @@ public interface ConfigCodec<T> {
          *
          * @param key a key, or a path within a document
          */
-        @Incubating
         default void unchecked(String key) {}
 
         /** Reports the name of an object, such as a bean, that gets the changed values. The status lists it. */
-        @Incubating
         default void rebinds(String name) {}
 
         /**
@@ -89,7 +90,6 @@ public interface ConfigCodec<T> {
          *
          * @param values the values by their keys, or by their paths within the key {@value ConfigEntries#DOCUMENT}
          */
-        @Incubating
         default void inEffect(Map<String, String> values) {}
     }
 

@@ -13,7 +13,10 @@ import io.quorate.recipe.RecipeKeys;
  * @param instances the queue in which each watcher has a ticket with its status. The backend removes an empty queue, so
  *     a name that is only watched leaves no entry
  */
-record ConfigKeys(Key root, Key revisions, Key instances) {
+public record ConfigKeys(Key root, Key revisions, Key instances) {
+
+    /** The key above the queues in which the watchers of all configurations report their status. */
+    public static final Key INSTANCES = Key.of("/config-status");
 
     /**
      * Returns the keys of the configuration of a name.
@@ -24,7 +27,7 @@ record ConfigKeys(Key root, Key revisions, Key instances) {
         return new ConfigKeys(
                 RecipeKeys.of(ConfigPublisher.ROOT, name),
                 RecipeKeys.of(Key.of("/config-revisions"), name),
-                RecipeKeys.ofQueue(host, ConfigPublisher.INSTANCES, name));
+                RecipeKeys.ofQueue(host, INSTANCES, name));
     }
 
     Key head() {

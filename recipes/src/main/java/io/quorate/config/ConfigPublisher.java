@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.CommitFailedException;
-import io.quorate.Entry;
 import io.quorate.ForAuthors;
+import io.quorate.Incubating;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
@@ -14,20 +14,15 @@ import io.quorate.SessionClosedException;
 import io.quorate.SessionId;
 import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
-import io.quorate.Watcher;
 import io.quorate.internal.Printable;
-import io.quorate.recipe.CachingWatcher;
-import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHost;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -52,10 +47,6 @@ public interface ConfigPublisher {
     @ForAuthors
     Key ROOT = Key.of("/config");
 
-    /** The key above the queues in which the watchers of all configurations report their status. */
-    @ForAuthors
-    Key INSTANCES = Key.of("/config-status");
-
     /**
      * Returns a publisher of the configuration of a name. It needs no closing.
      *
@@ -66,46 +57,6 @@ public interface ConfigPublisher {
         requireNonNull(name, "name");
         host.context().ensureNotClosed();
         return new StoredPublisher(host.context(), name);
-    }
-
-    /**
-     * Watches which configurations exist, by their names. For tools.
-     *
-     * @throws SessionClosedException if the client is closed
-     */
-    @ForAuthors
-    static Watcher<SortedMap<String, Overview>> watchAll(RecipeHost host) {
-        Overview none = new Overview(-1, 0, Optional.empty());
-        return CachingWatcher.start(
-                host,
-                "all configurations",
-                ROOT.toString(),
-                ROOT,
-                Projection.byName(
-                        ROOT,
-                        root -> new MappedEntries<>(
-                                none,
-                                entries ->
-                                        new ConfigTree(root, entries).overview().orElse(none))));
-    }
-
-    /**
-     * Watches which instance runs which revision of all configurations, by the names of the configurations. For tools.
-     *
-     * @throws SessionClosedException if the client is closed
-     */
-    @ForAuthors
-    static Watcher<SortedMap<String, List<Status.Instance>>> watchAllInstances(RecipeHost host) {
-        Function<SortedMap<Key, Entry>, List<Status.Instance>> instances =
-                entries -> InstanceEntry.parseAll(entries.values()).stream()
-                        .map(InstanceEntry::instance)
-                        .toList();
-        return CachingWatcher.start(
-                host,
-                "all instances of configurations",
-                INSTANCES.toString(),
-                INSTANCES,
-                Projection.byName(INSTANCES, queue -> new MappedEntries<>(List.of(), instances)));
     }
 
     /** Returns the name of the configuration. */
@@ -125,6 +76,7 @@ public interface ConfigPublisher {
     /**
      * Publishes an update. The future fails as {@link #publish} does. Cancelling it ends the call.
      *
+     * @throws IllegalArgumentException if the update is empty
      * @throws InvalidKeyException if a key is empty, too long or has a control character; nothing was sent
      */
     CompletableFuture<Publication> publishAsync(ConfigUpdate update);
@@ -132,13 +84,14 @@ public interface ConfigPublisher {
     /**
      * Publishes an update.
      *
+     * @throws IllegalArgumentException if the update is empty
      * @throws InvalidKeyException if a key is empty, too long or has a control character
      * @throws TooLargeException if the whole configuration does not fit into one value of the backend
      * @throws ConfigRefusedException if the running instances refuse it
      * @throws CommitFailedException if the update names a revision that is not current. Read the configuration again,
      *     and decide again
      * @throws InvalidConfigException if a newer version of Quorate has published the configuration, or it is damaged.
-     *     Also if a canary is running, or the instances of a new canary are not
+     *     Also if a canary is running, the instances of a new canary are not, or the revision of a rollback is not kept
      * @throws TimeoutExceededException if the backend did not answer in time, and nothing was or will be published
      * @throws OutcomeUnknownException if the commit was sent but not confirmed. It may have happened, or may happen
      *     until the next change or the end of this client's session
@@ -147,6 +100,7 @@ public interface ConfigPublisher {
     Publication publish(ConfigUpdate update) throws InterruptedException;
 
     /** Lets the running instances check an update. See {@link #check}. */
+    @Incubating
     CompletableFuture<ConfigCheck> checkAsync(ConfigUpdate update);
 
     /**
@@ -158,9 +112,11 @@ public interface ConfigPublisher {
      * @throws TimeoutExceededException if the backend did not answer in time
      * @throws InterruptedException if the thread is interrupted while it waits
      */
+    @Incubating
     ConfigCheck check(ConfigUpdate update) throws InterruptedException;
 
     /** Begins a rollout. See {@link #rollOut}. Cancelling the future withdraws it. */
+    @Incubating
     CompletableFuture<Publication> rollOutAsync(ConfigUpdate update, Rollout plan);
 
     /**
@@ -192,9 +148,11 @@ public interface ConfigPublisher {
      * @throws InterruptedException if the thread is interrupted. The rollout is withdrawn, unless its last commit was
      *     sent
      */
+    @Incubating
     Publication rollOut(ConfigUpdate update, Rollout plan) throws InterruptedException;
 
     /** Ends the canary. See {@link #withdrawCanary}. */
+    @Incubating
     CompletableFuture<Boolean> withdrawCanaryAsync();
 
     /**
@@ -204,6 +162,7 @@ public interface ConfigPublisher {
      * @throws OutcomeUnknownException if the backend did not answer in time; it may have been withdrawn
      * @throws InterruptedException if the thread is interrupted while it waits; it may have been withdrawn
      */
+    @Incubating
     boolean withdrawCanary() throws InterruptedException;
 
     /** Deletes the configuration. See {@link #delete}. */
@@ -222,6 +181,7 @@ public interface ConfigPublisher {
     boolean delete(boolean evenIfWatched) throws InterruptedException;
 
     /** Reads the history. See {@link #history}. */
+    @Incubating
     CompletableFuture<List<Revision>> historyAsync();
 
     /**
@@ -231,30 +191,11 @@ public interface ConfigPublisher {
      * @throws TimeoutExceededException if the backend did not answer in time
      * @throws InterruptedException if the thread is interrupted while it waits
      */
+    @Incubating
     List<Revision> history() throws InterruptedException;
 
-    /** Publishes the configuration of an earlier revision again. See {@link #rollbackTo}. */
-    default CompletableFuture<Publication> rollbackToAsync(long revision, String author) {
-        return publishAsync(ConfigUpdate.rollbackTo(revision).by(author));
-    }
-
-    /**
-     * Publishes the configuration of an earlier revision again, as a new revision. It replaces the current one
-     * completely. {@link ConfigUpdate#rollbackTo} has further options.
-     *
-     * @param author the name of the person; at most 128 characters
-     * @throws IllegalArgumentException if the author is too long
-     * @throws ConfigRefusedException if a running instance refuses that revision
-     * @throws InvalidConfigException if the history does not keep that revision, naming those that it keeps. Also if
-     *     that revision was withdrawn
-     * @throws OutcomeUnknownException if the backend did not answer in time; it may have been published
-     * @throws InterruptedException if the thread is interrupted while it waits; it may have been published
-     */
-    default Publication rollbackTo(long revision, String author) throws InterruptedException {
-        return publish(ConfigUpdate.rollbackTo(revision).by(author));
-    }
-
     /** Compares two revisions. See {@link #diff}. */
+    @Incubating
     CompletableFuture<Difference> diffAsync(long from, long to);
 
     /**
@@ -264,9 +205,11 @@ public interface ConfigPublisher {
      * @throws TimeoutExceededException if the backend did not answer in time
      * @throws InterruptedException if the thread is interrupted while it waits
      */
+    @Incubating
     Difference diff(long from, long to) throws InterruptedException;
 
     /** Reads which instance runs which revision. */
+    @Incubating
     CompletableFuture<Status> statusAsync();
 
     /**
@@ -276,6 +219,7 @@ public interface ConfigPublisher {
      * @throws TimeoutExceededException if the backend did not answer in time
      * @throws InterruptedException if the thread is interrupted while it waits
      */
+    @Incubating
     Status status() throws InterruptedException;
 
     /**
@@ -295,12 +239,15 @@ public interface ConfigPublisher {
      * @param check the answers of the instances; empty if the update was forced or no change
      * @param evidence what a rollout has learned about errors; empty for any other publish, or if it was no change
      */
-    record Publication(long revision, boolean isChange, Optional<ConfigCheck> check, Optional<Evidence> evidence) {
+    record Publication(
+            long revision,
+            boolean isChange,
+            @Incubating Optional<ConfigCheck> check,
+            @Incubating Optional<Evidence> evidence) {
 
-        /** Creates the result of a publish that was no rollout. */
-        public Publication(long revision, boolean isChange, Optional<ConfigCheck> check) {
-            this(revision, isChange, check, Optional.empty());
-        }
+        /** Creates a result. Later releases may add components. */
+        @ForAuthors
+        public Publication {}
     }
 
     /**
@@ -310,6 +257,7 @@ public interface ConfigPublisher {
      *     speaks for the revision
      * @param summary the counts in words for people, whose wording may change
      */
+    @Incubating
     record Evidence(boolean isSufficient, String summary) {
 
         /** Escapes foreign text in the summary. */
@@ -327,6 +275,7 @@ public interface ConfigPublisher {
      * @param publishedAt when the first instance could run it, by the clock of the backend; for display
      * @param withdrawal why it was withdrawn as a rollout or a canary; empty if it was published to all instances
      */
+    @Incubating
     record Revision(long revision, String author, String comment, Instant publishedAt, Optional<String> withdrawal) {
 
         @Override
@@ -344,6 +293,7 @@ public interface ConfigPublisher {
      * @param author the author, as the publisher named it
      * @param comment the reason, as the publisher gave it
      */
+    @Incubating
     record Canary(long revision, List<SessionId> instances, boolean isRollout, String author, String comment) {
 
         /** Copies the list. */
@@ -364,9 +314,11 @@ public interface ConfigPublisher {
      * @param newest the highest number of any revision, which may be a canary or withdrawn
      * @param canary the running canary
      */
+    @Incubating
     record Overview(long revision, long newest, Optional<Canary> canary) {}
 
     /** The difference between two configurations. */
+    @Incubating
     record Difference(Content from, Content to) {
 
         /** Returns the keys that only the later configuration has. */
@@ -419,6 +371,7 @@ public interface ConfigPublisher {
      * @param instances the instances with a live session, in the order in which they appeared
      * @param canary the running canary
      */
+    @Incubating
     record Status(long revision, List<Instance> instances, Optional<Canary> canary) {
 
         /** Copies the list. */

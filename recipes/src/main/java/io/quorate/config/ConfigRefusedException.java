@@ -1,5 +1,7 @@
 package io.quorate.config;
 
+import io.quorate.ForAuthors;
+import io.quorate.Incubating;
 import io.quorate.QuorateException;
 
 /** The running instances have refused an update, so nothing was published. The message never contains secrets. */
@@ -9,7 +11,9 @@ public final class ConfigRefusedException extends QuorateException {
 
     private final transient ConfigCheck check;
 
-    ConfigRefusedException(String name, ConfigCheck check) {
+    /** Creates an exception for the configuration of a name. */
+    @ForAuthors
+    public ConfigRefusedException(String name, ConfigCheck check) {
         super(
                 Outcome.DID_NOT_HAPPEN,
                 "nothing was published to configuration '" + name + "': " + check
@@ -19,6 +23,7 @@ public final class ConfigRefusedException extends QuorateException {
     }
 
     /** Returns which instances have refused the update, and why. */
+    @Incubating
     public ConfigCheck check() {
         return check;
     }

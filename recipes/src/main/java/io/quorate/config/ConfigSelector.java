@@ -11,7 +11,6 @@ import io.quorate.recipe.Backoff;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.Timer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -142,8 +141,23 @@ final class ConfigSelector<T> {
     /** Returns the current snapshot for a new listener, to which all keys are new. */
     Optional<ConfigSnapshot<T>> asFirstSnapshot() {
         return Optional.ofNullable(current)
-                .map(adopted -> adopted.snapshot()
-                        .withChangedKeys(adopted.content().entries().keys()));
+                .map(adopted -> copyOf(
+                        adopted.snapshot(),
+                        adopted.snapshot().origin(),
+                        adopted.content().entries().keys()));
+    }
+
+    /** Returns a snapshot with another origin and other changed keys. */
+    static <T> ConfigSnapshot<T> copyOf(ConfigSnapshot<T> old, Origin origin, Set<String> changedKeys) {
+        return new ConfigSnapshot<>(
+                old.value(),
+                old.revision(),
+                origin,
+                changedKeys,
+                old.ignoredKeys(),
+                old.restartKeys(),
+                old.rebound(),
+                old.loadedAt());
     }
 
     /** Considers a new state of the backend. */
@@ -181,8 +195,15 @@ final class ConfigSelector<T> {
     Optional<ConfigSnapshot<T>> defaults() {
         try {
             T value = settings.codec().decode(ConfigEntries.EMPTY);
-            return Optional.of(
-                    new ConfigSnapshot<>(value, 0, Origin.DEFAULTS, Set.of(), Set.of(), Set.of(), Set.of(), now()));
+            return Optional.of(new ConfigSnapshot<>(
+                    value,
+                    0,
+                    Origin.DEFAULTS,
+                    Set.of(),
+                    Set.of(),
+                    Set.of(),
+                    Set.of(),
+                    settings.clock().instant()));
         } catch (InvalidConfigException e) {
             return Optional.empty();
         }
@@ -322,7 +343,9 @@ final class ConfigSelector<T> {
         if (current != null && current.content().equals(content)) {
             rejection = remaining;
             if (current.snapshot().origin() != origin) {
-                current = new Current<>(content, current.snapshot().withOrigin(origin));
+                current = new Current<>(
+                        content,
+                        copyOf(current.snapshot(), origin, current.snapshot().changedKeys()));
                 listener.onConfirmed(current.snapshot(), content);
             }
             return List.of();
@@ -347,7 +370,7 @@ final class ConfigSelector<T> {
                 usage.unknownKeys().keySet(),
                 usage.restartKeys(),
                 usage.rebound(),
-                now());
+                settings.clock().instant());
         current = new Current<>(content, snapshot);
         rejection = remaining;
         listener.onAdopted(snapshot, content);
@@ -356,7 +379,8 @@ final class ConfigSelector<T> {
 
     private void reject(long revision, Origin origin, List<String> reasons) {
         Rejection before = rejection;
-        Rejection refused = new Rejection(revision, origin, reasons, now());
+        Rejection refused =
+                new Rejection(revision, origin, reasons, settings.clock().instant());
         boolean isKnown = before != null
                 && before.revision() == revision
                 && before.origin() == origin
@@ -364,16 +388,6 @@ final class ConfigSelector<T> {
         if (!isKnown) {
             rejection = refused;
             listener.onRejected(refused);
-        }
-    }
-
-    /** Returns the time for display. If the user's clock throws, a valid configuration still becomes current. */
-    private Instant now() {
-        try {
-            return settings.clock().instant();
-        } catch (Throwable e) {
-            log.error("The clock of configuration '{}' threw", settings.name(), e);
-            return Instant.EPOCH;
         }
     }
 }

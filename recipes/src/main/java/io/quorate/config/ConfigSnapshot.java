@@ -1,5 +1,7 @@
 package io.quorate.config;
 
+import io.quorate.ForAuthors;
+import io.quorate.Incubating;
 import io.quorate.internal.Printable;
 import java.time.Instant;
 import java.util.Collections;
@@ -20,8 +22,7 @@ import java.util.TreeSet;
  *     {@linkplain ConfigCodec.KeyReport#needsRestart reported} them
  * @param rebound the objects that get the changed values, as the codec has {@linkplain ConfigCodec.KeyReport#rebinds
  *     reported} them
- * @param loadedAt the time at which this process read it, by the watcher's {@linkplain ConfigWatcher.Builder#clock
- *     clock}; for display
+ * @param loadedAt the time at which this process read it; for display
  */
 public record ConfigSnapshot<T>(
         T value,
@@ -29,24 +30,17 @@ public record ConfigSnapshot<T>(
         Origin origin,
         Set<String> changedKeys,
         Set<String> ignoredKeys,
-        Set<String> restartKeys,
-        Set<String> rebound,
+        @Incubating Set<String> restartKeys,
+        @Incubating Set<String> rebound,
         Instant loadedAt) {
 
-    /** Copies the sets. */
+    /** Copies the sets. Later releases may add components. */
+    @ForAuthors
     public ConfigSnapshot {
         changedKeys = Collections.unmodifiableSet(new TreeSet<>(changedKeys));
         restartKeys = Collections.unmodifiableSet(new TreeSet<>(restartKeys));
         rebound = Collections.unmodifiableSet(new TreeSet<>(rebound));
         ignoredKeys = Collections.unmodifiableSet(new TreeSet<>(ignoredKeys));
-    }
-
-    ConfigSnapshot<T> withOrigin(Origin other) {
-        return new ConfigSnapshot<>(value, revision, other, changedKeys, ignoredKeys, restartKeys, rebound, loadedAt);
-    }
-
-    ConfigSnapshot<T> withChangedKeys(Set<String> keys) {
-        return new ConfigSnapshot<>(value, revision, origin, keys, ignoredKeys, restartKeys, rebound, loadedAt);
     }
 
     /** The source of a snapshot. */

@@ -3,8 +3,8 @@ package io.quorate.config;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
-import io.quorate.InvalidKeyException;
-import io.quorate.internal.Durations;
+import io.quorate.ForAuthors;
+import io.quorate.Incubating;
 import io.quorate.internal.PlainText;
 import io.quorate.internal.Printable;
 import io.quorate.spi.kit.Bounds;
@@ -24,7 +24,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * A change to publish: keys to set, keys to remove, and the revision that it is based on. Immutable.
+ * A change to publish: keys to set, keys to remove, and the revision that it is based on.
+ *
+ * <p>Immutable: each method returns a new update, so chain the calls. A publisher refuses an update without changes.
  *
  * <p>A key is any text of 1 to 1,024 characters without control characters. The publisher checks that.
  *
@@ -36,21 +38,49 @@ import java.util.function.Consumer;
 public final class ConfigUpdate {
 
     /** The number of revisions that the history keeps, unless an update {@linkplain #keepHistory sets} another one. */
+    @ForAuthors
     public static final int DEFAULT_HISTORY = 20;
 
     private static final int MAX_HISTORY = 1000;
-    private static final int MAX_KEY = 1024;
     private static final int MAX_AUTHOR = 128;
     private static final int MAX_COMMENT = 1024;
 
     private static final Duration MAX_CHECK_TIMEOUT = Duration.ofHours(1);
 
     /** The content that the changes of an update apply to. */
-    enum Base {
+    @ForAuthors
+    public enum Base {
+        /** The published revision. */
         PUBLISHED,
+        /** No entries, so that the update replaces all. */
         NOTHING,
+        /** A revision in the history, for a rollback. */
         HISTORY,
+        /** The running canary, for a promotion. */
         CANARY
+    }
+
+    /**
+     * The settings of an update that only its publisher reads. The methods that set them describe them.
+     *
+     * @param baseRevision the revision of a rollback or a promotion
+     * @param canarySize counts only if there are no {@code canaryNames}. Without both, the update is for all instances
+     */
+    @ForAuthors
+    public record Options(
+            Base base,
+            long baseRevision,
+            boolean isForced,
+            boolean requiresAnswer,
+            Optional<Duration> checkTimeout,
+            Set<String> laterKeys,
+            List<String> canaryNames,
+            Optional<Rollout.Step> canarySize,
+            OptionalInt historyLimit) {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
     }
 
     /** The parts of an update. They change only before an update receives them. */
@@ -66,10 +96,9 @@ public final class ConfigUpdate {
         boolean requiresAnswer;
         Optional<Duration> checkTimeout = Optional.empty();
         Set<String> laterKeys = new TreeSet<>();
-        Optional<CanaryTarget> canary = Optional.empty();
+        List<String> canaryNames = List.of();
+        Optional<Rollout.Step> canarySize = Optional.empty();
         OptionalInt historyLimit = OptionalInt.empty();
-        String rollout = "";
-        boolean continuesRollout;
 
         Parts copy() {
             Parts copy = new Parts();
@@ -84,10 +113,9 @@ public final class ConfigUpdate {
             copy.requiresAnswer = requiresAnswer;
             copy.checkTimeout = checkTimeout;
             copy.laterKeys.addAll(laterKeys);
-            copy.canary = canary;
+            copy.canaryNames = canaryNames;
+            copy.canarySize = canarySize;
             copy.historyLimit = historyLimit;
-            copy.rollout = rollout;
-            copy.continuesRollout = continuesRollout;
             return copy;
         }
     }
@@ -98,7 +126,7 @@ public final class ConfigUpdate {
         this.parts = parts;
     }
 
-    /** Returns an update without changes. */
+    /** Returns an empty update, on which to call {@link #set(String, String) set} or {@link #remove}. */
     public static ConfigUpdate create() {
         return new ConfigUpdate(new Parts());
     }
@@ -115,7 +143,7 @@ public final class ConfigUpdate {
     /**
      * Returns an update that replaces the whole configuration by that of a revision in the history, and withdraws a
      * canary. The instances check its values, but it may have keys that they do not know. The publish fails with an
-     * {@link InvalidConfigException} if that revision was withdrawn.
+     * {@link InvalidConfigException} if that revision was withdrawn or is no longer kept.
      */
     public static ConfigUpdate rollbackTo(long revision) {
         return basedOn(Base.HISTORY, revision).because("Roll back to revision " + revision);
@@ -128,6 +156,7 @@ public final class ConfigUpdate {
      * @param revision the revision of the canary. If that canary has ended, the publish fails with an
      *     {@link InvalidConfigException}
      */
+    @Incubating
     public static ConfigUpdate promote(long revision) {
         return basedOn(Base.CANARY, revision).because("Promote canary " + revision);
     }
@@ -228,11 +257,7 @@ public final class ConfigUpdate {
      * @throws IllegalArgumentException unless it is between 1 millisecond and 1 hour
      */
     public ConfigUpdate checkWithin(Duration timeout) {
-        if (requireNonNull(timeout, "timeout").compareTo(Duration.ofMillis(1)) < 0
-                || timeout.compareTo(MAX_CHECK_TIMEOUT) > 0) {
-            throw new IllegalArgumentException(
-                    "the timeout of a check must be between 1 ms and 1 h, but is " + Durations.format(timeout));
-        }
+        Bounds.requireBetween("the timeout of a check", timeout, Duration.ofMillis(1), MAX_CHECK_TIMEOUT);
         return with(next -> next.checkTimeout = Optional.of(timeout));
     }
 
@@ -253,8 +278,13 @@ public final class ConfigUpdate {
      *     have the same name, give the session of one, such as {@code 0x1f}
      * @throws IllegalArgumentException if there is no name
      */
+    @Incubating
     public ConfigUpdate asCanaryFor(Collection<String> instances) {
-        return asCanary(new CanaryTarget.Named(List.copyOf(instances)));
+        if (instances.isEmpty()) {
+            throw new IllegalArgumentException("a canary needs at least one instance");
+        }
+        return with(next -> next.canaryNames =
+                instances.stream().map(Printable::printable).distinct().sorted().toList());
     }
 
     /**
@@ -263,8 +293,12 @@ public final class ConfigUpdate {
      *
      * @throws IllegalArgumentException unless the share is between 1 and 100
      */
+    @Incubating
     public ConfigUpdate asCanaryForPercent(int percent) {
-        return asCanary(new CanaryTarget.Share(percent, true));
+        return with(next -> {
+            next.canaryNames = List.of();
+            next.canarySize = Optional.of(new Rollout.Step(percent, true));
+        });
     }
 
     /**
@@ -278,23 +312,42 @@ public final class ConfigUpdate {
     }
 
     /** Returns the keys to set, each with its value, and the keys to remove, each with none. */
+    @ForAuthors
     public Map<String, Optional<Bytes>> changes() {
         return Collections.unmodifiableMap(parts.changes);
     }
 
     /** Returns the revision that must be current; empty for any. */
+    @ForAuthors
     public OptionalLong expectedRevision() {
         return parts.expectedRevision;
     }
 
     /** Returns the author; empty if none was given. */
+    @ForAuthors
     public String author() {
         return parts.author;
     }
 
     /** Returns the comment; empty if none was given. */
+    @ForAuthors
     public String comment() {
         return parts.comment;
+    }
+
+    /** Returns the remaining settings. */
+    @ForAuthors
+    public Options options() {
+        return new Options(
+                parts.base,
+                parts.baseRevision,
+                parts.isForced,
+                parts.requiresAnswer,
+                parts.checkTimeout,
+                Collections.unmodifiableSet(parts.laterKeys),
+                parts.canaryNames,
+                parts.canarySize,
+                parts.historyLimit);
     }
 
     /**
@@ -303,12 +356,13 @@ public final class ConfigUpdate {
      * @param current the published entries; for a rollback or a promotion, those of its revision
      * @throws InvalidConfigException if a key to remove is missing, or the update changes a key in two spellings
      */
+    @ForAuthors
     public ConfigEntries applyTo(ConfigEntries current) {
         Map<String, Bytes> result = parts.base == Base.NOTHING ? new TreeMap<>() : new TreeMap<>(current.asMap());
         Map<List<String>, String> spellings = new HashMap<>();
-        result.keySet().forEach(key -> spellings.put(KeyTree.segments(key), key));
+        result.keySet().forEach(key -> spellings.put(KeySpelling.segments(key), key));
         parts.changes.forEach((key, value) -> {
-            List<String> path = KeyTree.segments(key);
+            List<String> path = KeySpelling.segments(key);
             // The keys of a whole configuration stay exactly as they are given.
             boolean isExact = result.containsKey(key) || (parts.base == Base.NOTHING && value.isPresent());
             String stored = isExact ? key : spellings.getOrDefault(path, key);
@@ -340,89 +394,6 @@ public final class ConfigUpdate {
                     + alike.map(other -> "; if you mean '" + other + "', spell it so")
                             .orElse(""));
         }
-    }
-
-    /** Names each key that this update adds beside one that may be another spelling of it. */
-    List<String> possibleRepetitions(ConfigEntries base, ConfigEntries after) {
-        Map<List<String>, String> kept = new HashMap<>();
-        base.keys().stream()
-                .filter(key -> parts.base != Base.NOTHING && after.keys().contains(key))
-                .forEach(key -> kept.put(KeySpelling.relaxedPath(key), key));
-        return after.keys().stream()
-                .filter(key -> !base.keys().contains(key) && kept.containsKey(KeySpelling.relaxedPath(key)))
-                .map(key -> key + ": no instance has said whether it differs from '"
-                        + kept.get(KeySpelling.relaxedPath(key))
-                        + "'; use that spelling, or force the update to have both")
-                .toList();
-    }
-
-    ConfigUpdate asCanary(CanaryTarget target) {
-        return with(next -> next.canary = Optional.of(target));
-    }
-
-    /** Returns this update as a step of the rollout whose entry has a name. */
-    ConfigUpdate inRollout(String entry) {
-        return with(next -> next.rollout = entry);
-    }
-
-    /** Returns the promotion of the canary that this update has begun. */
-    ConfigUpdate promotion(long revision) {
-        return promote(revision).with(next -> {
-            next.checkTimeout = parts.checkTimeout;
-            next.continuesRollout = true;
-        });
-    }
-
-    /** Returns whether this is a step of a rollout after the first one. */
-    boolean continuesRollout() {
-        return parts.continuesRollout;
-    }
-
-    /** Refuses an invalid key before anything is sent. */
-    void requireValidKeys() {
-        parts.changes.forEach((key, value) -> {
-            if (value.isPresent() && (key.isEmpty() || key.length() > MAX_KEY || !Printable.isPrintable(key))) {
-                throw new InvalidKeyException(
-                        key, "a key has 1 to " + MAX_KEY + " characters, and no control characters", 0);
-            }
-        });
-    }
-
-    OptionalInt historyLimit() {
-        return parts.historyLimit;
-    }
-
-    /** Returns the name of the entry of the rollout that this update is a step of; empty for none. */
-    String rollout() {
-        return parts.rollout;
-    }
-
-    Base base() {
-        return parts.base;
-    }
-
-    long baseRevision() {
-        return parts.baseRevision;
-    }
-
-    boolean isForced() {
-        return parts.isForced;
-    }
-
-    boolean requiresAnswer() {
-        return parts.requiresAnswer;
-    }
-
-    Optional<Duration> checkTimeout() {
-        return parts.checkTimeout;
-    }
-
-    Set<String> laterKeys() {
-        return parts.laterKeys;
-    }
-
-    Optional<CanaryTarget> canary() {
-        return parts.canary;
     }
 
     private ConfigUpdate with(String key, Optional<Bytes> value) {

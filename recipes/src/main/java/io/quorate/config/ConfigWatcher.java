@@ -15,7 +15,6 @@ import io.quorate.spi.kit.Bounds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -138,7 +137,7 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
      * @param origin where the watcher read it
      * @param reasons everything that is wrong with it, at least one reason and at most 100. They never contain a
      *     {@link Secret}
-     * @param at the time of the rejection, by the watcher's {@linkplain Builder#clock clock}; for display
+     * @param at the time of the rejection; for display
      */
     record Rejection(long revision, ConfigSnapshot.Origin origin, List<String> reasons, Instant at) {
 
@@ -152,7 +151,8 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
     }
 
     /**
-     * Collects the settings of a watcher. A builder may start many watchers. Not safe for use by many threads.
+     * Collects the settings of a watcher. Nothing is watched before {@link #start}. A builder may start many watchers.
+     * Not safe for use by many threads.
      *
      * <p>A setter throws {@link IllegalArgumentException} if a value is out of its range.
      *
@@ -169,7 +169,6 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
         private Optional<Path> lastGoodFile = Optional.empty();
         private Duration fallbackDelay = Duration.ofSeconds(2);
         private boolean publishStatus = true;
-        private Optional<InstantSource> clock = Optional.empty();
 
         private Builder(String name, ConfigCodec<T> codec) {
             this.name = requireNonNull(name, "name");
@@ -186,6 +185,7 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
          * takes longer than 10 seconds. A check that fails during a shutdown should return
          * {@link ConfigWatcher#STOPPING} then.
          */
+        @Incubating
         public Builder<T> healthCheck(Supplier<List<String>> check) {
             this.healthCheck = Optional.of(requireNonNull(check, "check"));
             return this;
@@ -231,12 +231,6 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
             return this;
         }
 
-        /** Sets the wall clock of {@link ConfigSnapshot#loadedAt()}. The default is the client's. */
-        public Builder<T> clock(InstantSource value) {
-            this.clock = Optional.of(requireNonNull(value, "clock"));
-            return this;
-        }
-
         /**
          * Adds a validator. It returns everything that is wrong with a value, in words for people and without secrets.
          * A value becomes current only if every validator returns an empty list. An exception counts as a problem. It
@@ -277,7 +271,7 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
                             lastGoodFile,
                             fallbackDelay,
                             publishStatus,
-                            clock.orElse(host.context().clock())));
+                            host.context().clock()));
         }
     }
 }

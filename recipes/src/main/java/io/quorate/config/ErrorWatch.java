@@ -29,9 +29,6 @@ import java.util.function.Supplier;
  */
 final class ErrorWatch {
 
-    /** The most bytes of a question. */
-    static final int MAX_QUESTION = 256;
-
     /** The shortest time between two rounds, and the time for the answers to the last one. */
     static final Duration INTERVAL = Duration.ofSeconds(5);
 

@@ -41,6 +41,21 @@ record InstanceEntry(Key key, Instance instance, Fields fields) {
         PASSED
     }
 
+    /**
+     * The answer of one instance.
+     *
+     * @param instance its status at the time of the answer
+     * @param plainKeys the keys of the candidate that it reads as plain values
+     * @param secretKeys the keys that it reads as secrets
+     * @param use the part of the change that it uses, if the candidate is a canary for a share of the instances
+     */
+    record Reply(
+            Instance instance,
+            ConfigCheck.Answer answer,
+            Set<String> plainKeys,
+            Set<String> secretKeys,
+            ChangeUse use) {}
+
     private static final String HEADING = "quorate configuration status 1";
     private static final String ANSWER_HEADING = "answer";
     private static final String ANSWER = "answer.";
@@ -149,7 +164,7 @@ record InstanceEntry(Key key, Instance instance, Fields fields) {
     }
 
     /** Returns the answer to the check of a candidate, if there is one. */
-    Optional<Answers.Reply> replyTo(long id, ConfigEntries candidate, Set<String> changed) {
+    Optional<Reply> replyTo(long id, ConfigEntries candidate, Set<String> changed) {
         return fields.find(ANSWER + id)
                 .flatMap(text -> Fields.parse(ANSWER_HEADING, Bytes.utf8(text)))
                 .map(answer -> {
@@ -158,7 +173,7 @@ record InstanceEntry(Key key, Instance instance, Fields fields) {
                     answer.get("unknown").lines().forEach(key -> unknown.put(key, hints.hasNext() ? hints.next() : ""));
                     List<String> restart = answer.get("restart").lines().toList();
                     String uses = answer.get("uses");
-                    return new Answers.Reply(
+                    return new Reply(
                             instance,
                             new ConfigCheck.Answer(
                                     instance.owner(),

@@ -1,13 +1,28 @@
 package io.quorate.config;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** Matches the spellings of a key, such as {@code max-wait} for {@code maxWait}. */
 final class KeySpelling {
 
+    /** A segment in brackets, a segment without them, or an empty one between separators. */
+    private static final Pattern SEGMENT =
+            Pattern.compile("\\[([^\\]]*+)]|[^./\\[]++|\\[[^./]*+|(?<=^|[./])(?=[./]|$)");
+
     private KeySpelling() {}
+
+    /** Splits a key at dots and slashes. A part in brackets is one segment, whatever it contains. */
+    static List<String> segments(String key) {
+        return SEGMENT.matcher(key)
+                .results()
+                .map(segment -> requireNonNullElse(segment.group(1), segment.group()))
+                .toList();
+    }
 
     /**
      * Returns the name that a key stands for: the same name, or else the only one that differs just in upper and lower
@@ -25,7 +40,7 @@ final class KeySpelling {
 
     /** Returns a path that is equal for keys that a record may take for one. In a map, they are different keys. */
     static List<String> relaxedPath(String key) {
-        return KeyTree.segments(key).stream().map(KeySpelling::relaxed).toList();
+        return segments(key).stream().map(KeySpelling::relaxed).toList();
     }
 
     private static String relaxed(String name) {

@@ -1,22 +1,15 @@
 package io.quorate.config;
 
-import static java.util.Objects.requireNonNullElse;
-
-import io.quorate.config.internal.RecordBinder.Kind;
+import io.quorate.config.TextValue.Kind;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A tree of texts by path, which finds the texts that the decoder has not read. Used for one decoding. */
 final class KeyTree {
-
-    /** A segment in brackets, a segment without them, or an empty one between separators. */
-    private static final Pattern SEGMENT =
-            Pattern.compile("\\[([^\\]]*+)]|[^./\\[]++|\\[[^./]*+|(?<=^|[./])(?=[./]|$)");
 
     private final Map<String, KeyTree> children = new TreeMap<>();
 
@@ -31,14 +24,6 @@ final class KeyTree {
 
     /** The list of valid names for children, for the message about an unknown key. */
     private String names = "";
-
-    /** Splits a key at dots and slashes. A part in brackets is one segment, whatever it contains. */
-    static List<String> segments(String key) {
-        return SEGMENT.matcher(key)
-                .results()
-                .map(segment -> requireNonNullElse(segment.group(1), segment.group()))
-                .toList();
-    }
 
     /** Adds the value of a key. Returns the key that has a value at that path already, if there is one. */
     Optional<String> put(List<String> path, String spelled, Kind valueKind, String value) {

@@ -286,7 +286,7 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
         @Override
         public void accept(ConfigSnapshot<T> snapshot) {
             unapplied.addAll(snapshot.changedKeys());
-            ConfigSnapshot<T> after = snapshot.withChangedKeys(unapplied);
+            ConfigSnapshot<T> after = ConfigSelector.copyOf(snapshot, snapshot.origin(), unapplied);
             try {
                 listener.accept(new Change<>(requireNonNullElse(applied, after), after));
             } catch (Throwable e) {

@@ -38,7 +38,9 @@ final class Publish {
     private static final int MAX_ATTEMPTS = 100;
 
     private final ConfigStore store;
+    private final PublishRequest request;
     private final ConfigUpdate update;
+    private final ConfigUpdate.Options options;
     private final PublisherCall call;
 
     /** The tickets of the instances that were silent in an earlier attempt, and are not awaited again. */
@@ -47,9 +49,11 @@ final class Publish {
     private int attempts;
     private volatile Witnesses witnesses = Witnesses.NONE;
 
-    Publish(ConfigStore store, ConfigUpdate update, PublisherCall call) {
+    Publish(ConfigStore store, PublishRequest request, PublisherCall call) {
         this.store = store;
-        this.update = update;
+        this.request = request;
+        this.update = request.update();
+        this.options = update.options();
         this.call = call;
     }
 
@@ -75,7 +79,7 @@ final class Publish {
                 store.removeParents();
             }
             ConfigCheck check = attempt.decide(answers);
-            update.canary()
+            request.canary()
                     .filter(target -> check.isAccepted() || answers.replies().isEmpty())
                     .ifPresent(target -> attempt.choose(target, answers));
             return check;
@@ -104,15 +108,15 @@ final class Publish {
     private CompletableFuture<Content> published(ConfigTree tree) {
         long revision = tree.head().published();
         return store.content(tree, revision).exceptionallyCompose(failure -> {
-            boolean mayReplace = update.base() != ConfigUpdate.Base.PUBLISHED
+            boolean mayReplace = options.base() != ConfigUpdate.Base.PUBLISHED
                     && Failures.cause(failure) instanceof InvalidConfigException;
             return mayReplace ? completedFuture(new Content(revision, ConfigEntries.EMPTY)) : failedFuture(failure);
         });
     }
 
     private CompletableFuture<Content> base(ConfigTree tree, CompletableFuture<Content> published) {
-        long revision = update.baseRevision();
-        return switch (update.base()) {
+        long revision = options.baseRevision();
+        return switch (options.base()) {
             case PUBLISHED, NOTHING -> published;
             case HISTORY ->
                 tree.head().withdrawn().containsKey(revision)
@@ -155,11 +159,11 @@ final class Publish {
             this.base = base.entries();
             this.after = update.applyTo(base.entries());
             this.stored = new StoredRevision(0, update.author(), update.comment(), after).format();
-            this.stops = tree.stops(update.rollout());
+            this.stops = tree.stops(request.rollout());
             this.instances = instances.stream()
                     .filter(entry -> !stops.contains(entry.instance().session()))
                     .toList();
-            this.changed = update.canary().orElse(null) instanceof CanaryTarget.Share
+            this.changed = request.canary().orElse(null) instanceof CanaryTarget.Share
                     ? before.entries().differenceTo(after)
                     : Set.of();
             this.revisions = revisions;
@@ -175,9 +179,12 @@ final class Publish {
                 throw new InvalidConfigException(reason);
             });
             if (isAppliedAlready()) {
-                return commit(limited(), Optional.empty(), new Publication(before.revision(), false, Optional.empty()));
+                return commit(
+                        limited(),
+                        Optional.empty(),
+                        new Publication(before.revision(), false, Optional.empty(), Optional.empty()));
             }
-            if (update.isForced()) {
+            if (options.isForced()) {
                 return write(new Answers(List.of(), List.of()), Optional.empty());
             }
             return ask().thenCompose(answers -> {
@@ -195,9 +202,9 @@ final class Publish {
 
         /** Keeps a publish from ending another operator's canary. A rollback must not wait for that operator. */
         private Optional<String> conflict() {
-            boolean mayEndIt = update.isForced()
-                    || update.base() == ConfigUpdate.Base.HISTORY
-                    || update.base() == ConfigUpdate.Base.CANARY;
+            boolean mayEndIt = options.isForced()
+                    || options.base() == ConfigUpdate.Base.HISTORY
+                    || options.base() == ConfigUpdate.Base.CANARY;
             return head.canary()
                     .filter(canary -> !mayEndIt)
                     .map(canary -> canary.isRollout()
@@ -207,7 +214,7 @@ final class Publish {
 
         /** A damaged revision also reads as empty, so an empty update is always published. */
         private boolean isAppliedAlready() {
-            return update.base() == ConfigUpdate.Base.NOTHING
+            return options.base() == ConfigUpdate.Base.NOTHING
                     && before.revision() > 0
                     && head.canary().isEmpty()
                     && !after.isEmpty()
@@ -217,18 +224,18 @@ final class Publish {
         private CompletableFuture<Answers> ask() {
             List<InstanceEntry> asked = instances.stream()
                     .filter(entry ->
-                            update.canary().isEmpty() || update.canary().get().considers(entry.instance()))
+                            request.canary().isEmpty() || request.canary().get().considers(entry.instance()))
                     .toList();
-            Duration timeout = update.checkTimeout()
+            Duration timeout = options.checkTimeout()
                     .orElse(store.context().operationTimeout().dividedBy(2));
             return call.untilEnd(new CheckRequest(store, after, changed, asked, silent).send(timeout));
         }
 
         private ConfigCheck decide(Answers answers) {
             Difference difference = new Difference(before, new Content(0, after));
-            ConfigCheck check = answers.decide(update, base, difference, conflict());
+            ConfigCheck check = answers.decide(request, base, difference, conflict());
             Optional<String> untried = check.isAccepted() ? untried(answers) : Optional.empty();
-            return untried.isEmpty() ? check : answers.decide(update, base, difference, untried);
+            return untried.isEmpty() ? check : answers.decide(request, base, difference, untried);
         }
 
         /** Refuses a canary whose health would say nothing. A silent instance may be the only user of a key. */
@@ -237,7 +244,7 @@ final class Publish {
                 return Optional.empty();
             }
             Witnesses users = Witnesses.of(answers.replies(), changed);
-            if (!update.continuesRollout()
+            if (!request.continuesRollout()
                     && !users.unused().isEmpty()
                     && !answers.silent().isEmpty()) {
                 return Optional.of("no instance that has answered uses " + users.unused() + "; try again");
@@ -250,21 +257,20 @@ final class Publish {
 
         /** A rollout continues only if each instance of its canary has just shown that it is alive and well. */
         private void requireSoundCanary(Answers answers) {
-            if (update.continuesRollout()) {
-                if (!head.rollout().equals(update.rollout())) {
+            if (request.continuesRollout()) {
+                if (!head.rollout().equals(request.rollout())) {
                     // The operator has given the canary to other instances, and so has taken it over.
-                    throw new RolloutWithdrawnException(update.baseRevision(), Head.ENDED_BY_OPERATOR);
+                    throw new StepFailure(Head.ENDED_BY_OPERATOR);
                 }
                 List<Instance> known =
                         instances.stream().map(InstanceEntry::instance).toList();
-                RolloutRun.requireSound(update.baseRevision(), canaryInstances(), true, answers.answering(), known);
+                RolloutRun.requireSound(options.baseRevision(), canaryInstances(), true, answers.answering(), known);
                 boolean isRefused = answers.replies().stream()
                         .anyMatch(reply -> reply.answer().refusal().isPresent());
-                if (update.canary().isPresent()
+                if (request.canary().isPresent()
                         && !isRefused
                         && witnessesOf(answers).all().isEmpty()) {
-                    throw new RolloutWithdrawnException(
-                            update.baseRevision(), "no instance is left that uses the change");
+                    throw new StepFailure("no instance is left that uses the change");
                 }
             }
         }
@@ -272,7 +278,7 @@ final class Publish {
         private List<SessionId> canaryInstances() {
             return head
                     .canary()
-                    .filter(canary -> update.base() == ConfigUpdate.Base.CANARY)
+                    .filter(canary -> options.base() == ConfigUpdate.Base.CANARY)
                     .map(Canary::instances)
                     .orElse(List.of())
                     .stream()
@@ -300,35 +306,38 @@ final class Publish {
         }
 
         private CompletableFuture<Publication> write(Answers answers, Optional<ConfigCheck> check) {
-            boolean isNew = update.base() != ConfigUpdate.Base.CANARY || !after.equals(base);
+            boolean isNew = options.base() != ConfigUpdate.Base.CANARY || !after.equals(base);
             // Revisions outlive a head that an operator has deleted by hand.
             long number = isNew
                     ? revisions.stream().mapToLong(ConfigKeys::numberOf).reduce(head.last(), Math::max) + 1
-                    : update.baseRevision();
+                    : options.baseRevision();
             Optional<Canary> kept = head.canary().filter(canary -> !isNew);
             Head rest = isNew ? limited().withdraw(whyCanaryEnds(number)) : limited();
-            Head next = update.canary()
+            Head next = request.canary()
                     .map(target -> rest.withCanary(
                             new Canary(
                                     number,
                                     choose(target, answers),
-                                    !update.rollout().isEmpty(),
+                                    !request.rollout().isEmpty(),
                                     kept.map(Canary::author).orElse(update.author()),
                                     kept.map(Canary::comment).orElse(update.comment())),
-                            update.rollout()))
+                            request.rollout()))
                     .orElseGet(() -> rest.publish(number));
-            return commit(next, Optional.of(stored).filter(value -> isNew), new Publication(number, true, check));
+            return commit(
+                    next,
+                    Optional.of(stored).filter(value -> isNew),
+                    new Publication(number, true, check, Optional.empty()));
         }
 
         private String whyCanaryEnds(long successor) {
-            String kind = update.base() == ConfigUpdate.Base.HISTORY
+            String kind = options.base() == ConfigUpdate.Base.HISTORY
                     ? "a rollback"
-                    : update.isForced() ? "a forced update" : "an update";
+                    : options.isForced() ? "a forced update" : "an update";
             return kind + " has replaced it with revision " + successor;
         }
 
         private Head limited() {
-            return head.keep(update.historyLimit().orElse(head.limit()));
+            return head.keep(options.historyLimit().orElse(head.limit()));
         }
 
         private CompletableFuture<Publication> commit(Head next, Optional<Bytes> revision, Publication result) {
@@ -337,7 +346,7 @@ final class Publish {
             }
             Commit.Builder commit = store.replaceHead(tree, next, revisions);
             revision.ifPresent(value -> commit.create(store.keys().revision(result.revision()), value));
-            if (update.base() == ConfigUpdate.Base.CANARY && !head.rollout().isEmpty()) {
+            if (options.base() == ConfigUpdate.Base.CANARY && !head.rollout().isEmpty()) {
                 // The end of a rollout does not change the head.
                 commit.guard(Guard.exists(store.keys().root().child(head.rollout())));
             }
@@ -347,7 +356,7 @@ final class Publish {
 
         /** Names revisions only, because each value may be a secret. */
         private AuditedAction action(Head next, Publication result) {
-            String verb = switch (update.base()) {
+            String verb = switch (options.base()) {
                 case PUBLISHED -> "publish";
                 case NOTHING -> "apply";
                 case HISTORY -> "rollback";
@@ -356,9 +365,9 @@ final class Publish {
             String target = store.name()
                     + (next.canary().isPresent() ? ": canary " : ": revision ")
                     + result.revision()
-                    + (update.base() == ConfigUpdate.Base.HISTORY ? ", from revision " + update.baseRevision() : "")
-                    + (update.rollout().isEmpty() ? "" : ", in a rollout")
-                    + (update.isForced() ? ", forced" : "")
+                    + (options.base() == ConfigUpdate.Base.HISTORY ? ", from revision " + options.baseRevision() : "")
+                    + (request.rollout().isEmpty() ? "" : ", in a rollout")
+                    + (options.isForced() ? ", forced" : "")
                     + (next.limit() == head.limit() ? "" : ", history of " + next.limit());
             return store.context()
                     .auditLog()

@@ -1,13 +1,13 @@
 package io.quorate.config;
 
-import io.quorate.config.internal.RecordBinder;
+import io.quorate.config.TextValue.Kind;
 import io.quorate.internal.PlainText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 
 /** Decodes a record from one entry for each component, and binds it from the values of a document. */
-final class RecordCodec<T> implements ConfigCodec<T>, RecordBinder<T> {
+public final class RecordCodec<T> implements ConfigCodec<T> {
 
     private final Class<T> type;
     private final Shape shape;
@@ -22,7 +22,7 @@ final class RecordCodec<T> implements ConfigCodec<T>, RecordBinder<T> {
      *
      * @throws IllegalArgumentException if it has a component that cannot be decoded
      */
-    static <T> RecordCodec<T> of(Class<T> type) {
+    public static <T> RecordCodec<T> of(Class<T> type) {
         return new RecordCodec<>(type, Shapes.of(type));
     }
 
@@ -47,8 +47,12 @@ final class RecordCodec<T> implements ConfigCodec<T>, RecordBinder<T> {
         return bind(values(entries, problems), problems, (tree, all) -> tree.report(keys));
     }
 
-    @Override
-    public T bind(List<Value> values, BiConsumer<String, String> unknown) {
+    /**
+     * Creates the record from the values of a document, or throws an {@link InvalidConfigException} with all problems.
+     *
+     * @param unknown receives each key without a component and the reason, also if the method throws afterwards
+     */
+    public T bind(List<TextValue> values, BiConsumer<String, String> unknown) {
         return bind(values, new ArrayList<>(), (tree, all) -> {
             KeyUsage usage = new KeyUsage();
             tree.report(usage);
@@ -56,9 +60,9 @@ final class RecordCodec<T> implements ConfigCodec<T>, RecordBinder<T> {
         });
     }
 
-    private T bind(List<Value> values, List<String> problems, BiConsumer<KeyTree, List<String>> report) {
+    private T bind(List<TextValue> values, List<String> problems, BiConsumer<KeyTree, List<String>> report) {
         KeyTree tree = new KeyTree();
-        for (Value value : values) {
+        for (TextValue value : values) {
             List<String> path = new ArrayList<>();
             Shape at = shape;
             for (String name : value.names()) {
@@ -80,11 +84,11 @@ final class RecordCodec<T> implements ConfigCodec<T>, RecordBinder<T> {
         return type.cast(decoded);
     }
 
-    private static List<Value> values(ConfigEntries entries, List<String> problems) {
-        List<Value> values = new ArrayList<>();
+    private static List<TextValue> values(ConfigEntries entries, List<String> problems) {
+        List<TextValue> values = new ArrayList<>();
         entries.asMap().forEach((key, value) -> {
             try {
-                values.add(new Value(List.of(key), Kind.TEXT, PlainText.decode(value.toByteArray())));
+                values.add(new TextValue(List.of(key), Kind.TEXT, PlainText.decode(value.toByteArray())));
             } catch (IllegalArgumentException e) {
                 problems.add(key + ": the value is not UTF-8");
             }

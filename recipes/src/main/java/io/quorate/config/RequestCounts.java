@@ -29,13 +29,18 @@ public final class RequestCounts {
         errors.increment();
     }
 
-    Tally total() {
-        long failed = errors.sum();
-        return new Tally(successes.sum() + failed, failed);
+    /** Returns the number of successes so far. */
+    public long successes() {
+        return successes.sum();
+    }
+
+    /** Returns the number of errors so far. */
+    public long errors() {
+        return errors.sum();
     }
 
     @Override
     public String toString() {
-        return total().toString();
+        return successes() + " successes, " + errors() + " errors";
     }
 }

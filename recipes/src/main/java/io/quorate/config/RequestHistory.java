@@ -25,6 +25,9 @@ final class RequestHistory {
     /** The past ends after this many requests, so that it is as recent as the traffic allows. */
     private static final int PAST_REQUESTS = 1000;
 
+    /** The most bytes of a question. A longer value is the entry of another program. */
+    private static final int MAX_QUESTION = 256;
+
     private record Slice(long revision, Tally served) {}
 
     private final RequestCounts counts;
@@ -83,7 +86,7 @@ final class RequestHistory {
     /** Answers the question in the entry of the running rollout. Returns whether there is a new answer to write. */
     boolean answer(Optional<Entry> question) {
         String round = question.flatMap(Entry::optionalValue)
-                .filter(value -> value.size() <= ErrorWatch.MAX_QUESTION)
+                .filter(value -> value.size() <= MAX_QUESTION)
                 .map(Bytes::utf8)
                 .orElse("");
         if (round.isEmpty()) {
@@ -99,7 +102,7 @@ final class RequestHistory {
             before = past();
         }
         rollout = asking;
-        report = new RequestReport(round, revision, counts.total(), before);
+        report = new RequestReport(round, revision, totalNow(), before);
         return true;
     }
 
@@ -119,11 +122,16 @@ final class RequestHistory {
     }
 
     private void endSlice() {
-        Tally now = counts.total();
+        Tally now = totalNow();
         if (slices.size() == MAX_SLICES) {
             slices.removeLast();
         }
         slices.addFirst(new Slice(revision, now.minus(total)));
         total = now;
+    }
+
+    private Tally totalNow() {
+        long errors = counts.errors();
+        return new Tally(counts.successes() + errors, errors);
     }
 }

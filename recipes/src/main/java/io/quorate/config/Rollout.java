@@ -3,6 +3,8 @@ package io.quorate.config;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
+import io.quorate.Incubating;
 import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,19 +15,20 @@ import java.util.regex.Pattern;
 
 /**
  * The plan of a {@linkplain ConfigPublisher#rollOut rollout}: which instances get a revision first, and for how long
- * they must stay healthy. Immutable.
+ * they must stay healthy. Immutable: each setter returns a new plan.
  */
+@Incubating
 public final class Rollout {
 
     private static final Pattern STEP = Pattern.compile("(\\d{1,9})(%?)");
     private static final Duration MAX_TIME = Duration.ofDays(7);
 
-    private final List<CanaryTarget> steps;
+    private final List<Step> steps;
     private final Duration bake;
     private final Duration applyTimeout;
     private final Consumer<String> progress;
 
-    private Rollout(List<CanaryTarget> steps, Duration bake, Duration applyTimeout, Consumer<String> progress) {
+    private Rollout(List<Step> steps, Duration bake, Duration applyTimeout, Consumer<String> progress) {
         this.steps = steps;
         this.bake = bake;
         this.applyTimeout = applyTimeout;
@@ -41,15 +44,15 @@ public final class Rollout {
      * @throws IllegalArgumentException if the text has another form
      */
     public static Rollout inSteps(String steps) {
-        List<CanaryTarget> targets = new ArrayList<>();
+        List<Step> targets = new ArrayList<>();
         for (String step : requireNonNull(steps, "steps").split(",", -1)) {
             Matcher parts = STEP.matcher(step.strip());
             if (!parts.matches()) {
                 throw new IllegalArgumentException(
                         printable("the steps of a rollout read like 1,25%, but these are '" + steps + "'"));
             }
-            targets.add(new CanaryTarget.Share(
-                    Integer.parseInt(parts.group(1)), !parts.group(2).isEmpty()));
+            targets.add(
+                    new Step(Integer.parseInt(parts.group(1)), !parts.group(2).isEmpty()));
         }
         return new Rollout(List.copyOf(targets), Duration.ofMinutes(1), Duration.ofSeconds(30), line -> {});
     }
@@ -83,19 +86,40 @@ public final class Rollout {
         return new Rollout(steps, bake, applyTimeout, requireNonNull(listener, "listener"));
     }
 
-    List<CanaryTarget> steps() {
+    /** Returns the steps in their order. */
+    @ForAuthors
+    public List<Step> steps() {
         return steps;
     }
 
-    Duration bakeTime() {
+    /** Returns the value of {@link #bake}. */
+    @ForAuthors
+    public Duration bakeTime() {
         return bake;
     }
 
-    Duration applyTimeout() {
+    /** Returns the value of {@link #applyWithin}. */
+    @ForAuthors
+    public Duration applyTimeout() {
         return applyTimeout;
     }
 
-    Consumer<String> progress() {
+    /** Returns the value of {@link #onProgress}. */
+    @ForAuthors
+    public Consumer<String> progress() {
         return progress;
+    }
+
+    /** The size of a canary: a number of instances, or a percentage of them. */
+    @ForAuthors
+    public record Step(int amount, boolean isPercent) {
+
+        /** Checks the range. */
+        public Step {
+            if (amount < 1 || (isPercent && amount > 100)) {
+                throw new IllegalArgumentException("a canary needs at least 1 instance, or between 1 and 100 percent,"
+                        + " but this one has " + amount + (isPercent ? " percent" : ""));
+            }
+        }
     }
 }

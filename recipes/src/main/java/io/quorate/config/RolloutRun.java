@@ -108,7 +108,8 @@ final class RolloutRun {
                         .createOwned(question, null)
                         .build())
                 .thenComposeAsync(created -> watch(), executor)
-                .thenComposeAsync(ready -> publish(update.asCanary(plan.steps().get(0))), executor)
+                .thenComposeAsync(
+                        ready -> publish(update, Optional.of(plan.steps().get(0)), false), executor)
                 .thenComposeAsync(first -> first.isChange() ? continueAfter(first) : completedFuture(first), executor)
                 .whenCompleteAsync(
                         (published, failure) -> {
@@ -129,7 +130,7 @@ final class RolloutRun {
             progress.accept("no instance uses, and so none tries: " + String.join(", ", witnesses.unused()));
         }
         CompletableFuture<?> steps = replacingStopped(plan.steps().get(0), bake(), Set.of());
-        for (CanaryTarget target : plan.steps().subList(1, plan.steps().size())) {
+        for (Rollout.Step target : plan.steps().subList(1, plan.steps().size())) {
             steps = steps.thenComposeAsync(
                     done -> replacingStopped(
                             target, widen(target).thenComposeAsync(widened -> bake(), executor), Set.of()),
@@ -142,8 +143,8 @@ final class RolloutRun {
                         executor);
     }
 
-    private CompletableFuture<Publication> widen(CanaryTarget target) {
-        return publish(update.promotion(revision).asCanary(target));
+    private CompletableFuture<Publication> widen(Rollout.Step target) {
+        return publish(promotion(), Optional.of(target), true);
     }
 
     /**
@@ -152,7 +153,7 @@ final class RolloutRun {
      * @param stopped the instances that have stopped in this step so far
      */
     private CompletableFuture<Boolean> replacingStopped(
-            CanaryTarget target, CompletableFuture<?> step, Set<SessionId> stopped) {
+            Rollout.Step target, CompletableFuture<?> step, Set<SessionId> stopped) {
         return unlessStopped(step.thenApply(done -> true), () -> {
             List<SessionId> gone = baked.stream().filter(stops::contains).toList();
             Set<SessionId> all = new HashSet<>(stopped);
@@ -160,8 +161,8 @@ final class RolloutRun {
             String event = gone.stream().map(session -> nameOf(session, known)).collect(Collectors.joining(", "))
                     + " has stopped";
             if (all.size() > allowedStops(witnesses.all().size() + stopped.size())) {
-                throw new RolloutWithdrawnException(
-                        revision, event + "; with " + all.size() + " stops in one step, the change may be the cause");
+                throw new StepFailure(
+                        event + "; with " + all.size() + " stops in one step, the change may be the cause");
             }
             progress.accept(event + "; the step begins again");
             Witnesses before = witnesses;
@@ -170,8 +171,7 @@ final class RolloutRun {
                             replaced -> {
                                 List<String> lost = witnesses.lostSince(before);
                                 if (!lost.isEmpty()) {
-                                    throw new RolloutWithdrawnException(
-                                            revision, "no instance is left that uses " + String.join(", ", lost));
+                                    throw new StepFailure("no instance is left that uses " + String.join(", ", lost));
                                 }
                                 baked = List.of();
                                 return bake();
@@ -190,8 +190,8 @@ final class RolloutRun {
     private <T> CompletableFuture<T> unlessStopped(CompletableFuture<T> work, Supplier<CompletableFuture<T>> instead) {
         return work.exceptionallyComposeAsync(
                 failure -> {
-                    if (!(Failures.cause(failure) instanceof RolloutWithdrawnException withdrawn)
-                            || withdrawn.absent().isEmpty()) {
+                    SessionId absent = Failures.cause(failure) instanceof StepFailure step ? step.absent() : null;
+                    if (absent == null) {
                         return failedFuture(failure);
                     }
                     // The watch of the tickets may be ahead of the watch of the entry.
@@ -199,9 +199,7 @@ final class RolloutRun {
                             .thenComposeAsync(
                                     tree -> {
                                         stops = tree.stops(marker.name());
-                                        return stops.contains(withdrawn.absent().get())
-                                                ? instead.get()
-                                                : failedFuture(failure);
+                                        return stops.contains(absent) ? instead.get() : failedFuture(failure);
                                     },
                                     executor);
                 },
@@ -210,7 +208,7 @@ final class RolloutRun {
 
     /** An instance that stops now needs no replacement, because it has had its bake time. */
     private CompletableFuture<Publication> publishToAll() {
-        return unlessStopped(publish(update.promotion(revision)), this::publishToAll);
+        return unlessStopped(publish(promotion(), Optional.empty(), true), this::publishToAll);
     }
 
     private CompletableFuture<Publication> promote() {
@@ -223,8 +221,15 @@ final class RolloutRun {
                         executor);
     }
 
-    private CompletableFuture<Publication> publish(ConfigUpdate step) {
-        Publish publish = new Publish(store, step.requireAnswer().inRollout(marker.name()), call);
+    private ConfigUpdate promotion() {
+        ConfigUpdate promotion = ConfigUpdate.promote(revision);
+        return update.options().checkTimeout().map(promotion::checkWithin).orElse(promotion);
+    }
+
+    private CompletableFuture<Publication> publish(ConfigUpdate step, Optional<Rollout.Step> size, boolean continues) {
+        PublishRequest request =
+                new PublishRequest(step.requireAnswer(), size.map(CanaryTarget.Share::new), marker.name(), continues);
+        Publish publish = new Publish(store, request, call);
         return publish.begin()
                 .thenApplyAsync(
                         published -> {
@@ -248,10 +253,8 @@ final class RolloutRun {
                 .thenComposeAsync(
                         isApplied -> {
                             if (!isApplied) {
-                                throw new RolloutWithdrawnException(
-                                        revision,
-                                        names(late()) + " did not apply it within "
-                                                + Durations.format(plan.applyTimeout()));
+                                throw new StepFailure(names(late()) + " did not apply it within "
+                                        + Durations.format(plan.applyTimeout()));
                             }
                             List<InstanceEntry> unchecked = onCanary()
                                     .filter(entry -> entry.has(InstanceEntry.Health.NO_CHECK))
@@ -305,15 +308,14 @@ final class RolloutRun {
 
     private void requireSound(boolean isApplied) {
         if (!head.rollout().equals(marker.name())) {
-            throw new RolloutWithdrawnException(
-                    revision, head.withdrawn().getOrDefault(revision, Head.ENDED_BY_OPERATOR));
+            throw new StepFailure(head.withdrawn().getOrDefault(revision, Head.ENDED_BY_OPERATOR));
         }
         List<Instance> present = status().instances().stream()
                 .filter(instance -> !stops.contains(instance.session()))
                 .toList();
         requireSound(revision, baked, isApplied, present, known);
         errors.problem().ifPresent(reason -> {
-            throw new RolloutWithdrawnException(revision, reason);
+            throw new StepFailure(reason);
         });
     }
 
@@ -336,17 +338,17 @@ final class RolloutRun {
                     .map(refusal -> "refuses it: " + refusal.reason())
                     .or(() -> instance.problem().filter(any -> instance.revision() == revision));
             if (problem.isPresent()) {
-                throw new RolloutWithdrawnException(revision, instance.owner() + " " + problem.get());
+                throw new StepFailure(instance.owner() + " " + problem.get());
             }
             boolean runsAnother = instance.origin().isPresent() && instance.revision() != revision;
             if (isApplied && runsAnother && canary.contains(instance.session())) {
-                throw new RolloutWithdrawnException(revision, instance.owner() + " no longer runs it");
+                throw new StepFailure(instance.owner() + " no longer runs it");
             }
         }
         Set<SessionId> missing = new HashSet<>(canary);
         present.forEach(instance -> missing.remove(instance.session()));
         canary.stream().filter(missing::contains).findFirst().ifPresent(session -> {
-            throw RolloutWithdrawnException.ofAbsent(revision, session, nameOf(session, known));
+            throw new StepFailure(nameOf(session, known) + " has disappeared, or does not answer", session);
         });
     }
 
@@ -373,7 +375,8 @@ final class RolloutRun {
                             progress.accept(isPublished ? "an operator has promoted it" : withdrawn.reason());
                             return report(isPublished)
                                     .thenCompose(done -> isPublished
-                                            ? completedFuture(new Publication(revision, true, Optional.empty()))
+                                            ? completedFuture(
+                                                    new Publication(revision, true, Optional.empty(), Optional.empty()))
                                             : failedFuture(withdrawn));
                         },
                         executor);
@@ -393,16 +396,13 @@ final class RolloutRun {
     }
 
     private RolloutWithdrawnException explain(Throwable cause) {
-        if (cause instanceof RolloutWithdrawnException withdrawn) {
-            return withdrawn;
-        }
         if (cause instanceof ConfigRefusedException refused) {
             return new RolloutWithdrawnException(revision, refused.check().toString(), cause);
         }
         return new RolloutWithdrawnException(
                 revision,
                 cause instanceof QuorateException ? String.valueOf(cause.getMessage()) : "its call has ended",
-                cause);
+                cause instanceof StepFailure ? null : cause);
     }
 
     /** Reports the outcome once the instances have followed it. The future never fails. */

@@ -1,6 +1,6 @@
 package io.quorate.config;
 
-import io.quorate.config.internal.RecordBinder.Kind;
+import io.quorate.config.TextValue.Kind;
 import io.quorate.internal.UserCode;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -30,7 +30,7 @@ sealed interface Shape {
     /** Appends the components that a name stands for to a path, and returns the shape there, or null if unknown. */
     default @Nullable Shape follow(String name, List<String> path) {
         Shape shape = this;
-        for (String segment : KeyTree.segments(name)) {
+        for (String segment : KeySpelling.segments(name)) {
             shape = step(shape, segment, path);
         }
         return shape;

@@ -2,7 +2,6 @@ package io.quorate.config;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.config.internal.RecordBinder;
 import io.quorate.internal.Durations;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InaccessibleObjectException;
@@ -86,8 +85,8 @@ final class Shapes {
         Shape shape = ofType(component.getGenericType(), where);
         DefaultValue standard = component.getAnnotation(DefaultValue.class);
         Shape.Component made = new Shape.Component(
-                shape, standard == null ? null : standard.value(), RecordBinder.isNullable(component));
-        if (standard == null && RecordBinder.hasAnnotation("DefaultValue", component, parameter)) {
+                shape, standard == null ? null : standard.value(), Annotations.isNullable(component));
+        if (standard == null && Annotations.hasAnnotation("DefaultValue", component, parameter)) {
             throw new IllegalArgumentException(where + " has the @DefaultValue of another library, such as Spring;"
                     + " import io.quorate.config.DefaultValue instead, or add it");
         }
@@ -188,7 +187,7 @@ final class Shapes {
         add(all, "a decimal number", text -> new BigDecimal(text.strip()), BigDecimal.class);
         add(all, "a string", text -> text, String.class);
         add(all, "a URI", text -> URI.create(text.strip()), URI.class);
-        add(all, "a duration, such as 30s, 250ms or PT30S", Durations::parse, Duration.class);
+        add(all, "a duration, such as 30s or 250ms", Durations::parse, Duration.class);
         addTime(all, "an instant, such as 2030-12-24T18:00:00Z", Instant::parse, Instant.class);
         addTime(all, "a date, such as 2030-12-24", LocalDate::parse, LocalDate.class);
         addTime(all, "a time, such as 18:00", LocalTime::parse, LocalTime.class);

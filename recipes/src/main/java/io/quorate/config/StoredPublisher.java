@@ -54,30 +54,30 @@ final class StoredPublisher implements ConfigPublisher {
 
     @Override
     public CompletableFuture<Publication> publishAsync(ConfigUpdate update) {
-        update.requireValidKeys();
-        return later((store, call) -> new Publish(store, update, call).begin());
+        PublishRequest request = PublishRequest.of(update);
+        return later((store, call) -> new Publish(store, request, call).begin());
     }
 
     @Override
     public Publication publish(ConfigUpdate update) throws InterruptedException {
-        update.requireValidKeys();
-        return await("publishing", extraTime(update), (store, call) -> new Publish(store, update, call).begin());
+        PublishRequest request = PublishRequest.of(update);
+        return await("publishing", extraTime(update), (store, call) -> new Publish(store, request, call).begin());
     }
 
     @Override
     public CompletableFuture<ConfigCheck> checkAsync(ConfigUpdate update) {
-        update.requireValidKeys();
-        return later((store, call) -> new Publish(store, update, call).checkOnly());
+        PublishRequest request = PublishRequest.of(update);
+        return later((store, call) -> new Publish(store, request, call).checkOnly());
     }
 
     @Override
     public ConfigCheck check(ConfigUpdate update) throws InterruptedException {
-        update.requireValidKeys();
-        return await("checking", extraTime(update), (store, call) -> new Publish(store, update, call).checkOnly());
+        PublishRequest request = PublishRequest.of(update);
+        return await("checking", extraTime(update), (store, call) -> new Publish(store, request, call).checkOnly());
     }
 
     private static Duration extraTime(ConfigUpdate update) {
-        return update.checkTimeout().orElse(Duration.ZERO);
+        return update.options().checkTimeout().orElse(Duration.ZERO);
     }
 
     @Override
@@ -122,8 +122,8 @@ final class StoredPublisher implements ConfigPublisher {
     }
 
     private Operation<Publication> rollOut(ConfigUpdate update, Rollout plan, Executor listenerThread) {
-        update.requireValidKeys();
-        if (update.isForced() || update.canary().isPresent()) {
+        PublishRequest request = PublishRequest.of(update);
+        if (update.options().isForced() || request.canary().isPresent()) {
             throw new IllegalArgumentException("a rollout checks each step and chooses its own instances;"
                     + " give it an update that is neither forced nor a canary");
         }

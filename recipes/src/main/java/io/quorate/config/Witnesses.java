@@ -2,6 +2,7 @@ package io.quorate.config;
 
 import io.quorate.SessionId;
 import io.quorate.config.ConfigPublisher.Status.Instance;
+import io.quorate.config.InstanceEntry.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -25,17 +26,17 @@ record Witnesses(List<SessionId> all, Map<Part, List<SessionId>> byPart, Set<Str
     record Part(String key, String kind) {}
 
     /** Collects the answers to a check. If no key has changed, each instance is as good as any other. */
-    static Witnesses of(List<Answers.Reply> replies, Set<String> changed) {
+    static Witnesses of(List<Reply> replies, Set<String> changed) {
         if (changed.isEmpty()) {
-            return anyOf(replies.stream().map(Answers.Reply::instance).toList());
+            return anyOf(replies.stream().map(Reply::instance).toList());
         }
-        List<Answers.Reply> users = replies.stream()
+        List<Reply> users = replies.stream()
                 .filter(reply -> !reply.use().keys().isEmpty())
                 .sorted(Comparator.comparing(reply -> reply.instance().owner()))
                 .toList();
         Map<Part, List<SessionId>> byPart = new LinkedHashMap<>();
         Set<String> unused = new TreeSet<>(changed);
-        for (Answers.Reply user : users) {
+        for (Reply user : users) {
             for (String key : new TreeSet<>(user.use().keys())) {
                 byPart.computeIfAbsent(new Part(key, user.use().kind()), any -> new ArrayList<>())
                         .add(user.instance().session());
@@ -44,8 +45,7 @@ record Witnesses(List<SessionId> all, Map<Part, List<SessionId>> byPart, Set<Str
         }
         // A session may have several watchers.
         byPart.replaceAll((part, sessions) -> sessions.stream().distinct().toList());
-        return new Witnesses(
-                sessions(users.stream().map(Answers.Reply::instance).toList()), byPart, unused);
+        return new Witnesses(sessions(users.stream().map(Reply::instance).toList()), byPart, unused);
     }
 
     /** Counts each instance as a witness. */

@@ -1,6 +1,7 @@
 package io.quorate.internal;
 
 import java.lang.reflect.RecordComponent;
+import java.util.Locale;
 import java.util.StringJoiner;
 
 /**
@@ -99,5 +100,10 @@ public final class Printable {
             }
         }
         return printable(text.toString(), Integer.MAX_VALUE);
+    }
+
+    /** Returns a constant as messages spell it, such as {@code half-open} for {@code HALF_OPEN}. */
+    public static String nameOf(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -88,8 +88,8 @@ final class CircuitBreakerOptionsTest {
         "minimumNumberOfCalls, many, 'an int'",
         "failureRateThreshold, 30%, 'a number'",
         "failureRateThreshold, NaN, 'a number'",
-        "waitDurationInOpenState, 5, 'a duration, such as 30s, 250ms or PT30S'",
-        "probeTimeout, soon, 'a duration, such as 30s, 250ms or PT30S'",
+        "waitDurationInOpenState, 5, 'a duration, such as 30s or 250ms'",
+        "probeTimeout, soon, 'a duration, such as 30s or 250ms'",
     })
     void unreadableValueIsRefusedWithTheValidForm(String name, String value, String form) {
         assertThatIllegalArgumentException()

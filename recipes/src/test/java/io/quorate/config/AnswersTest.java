@@ -1,6 +1,7 @@
 package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.Bytes;
 import io.quorate.Entry;
@@ -9,6 +10,7 @@ import io.quorate.SessionId;
 import io.quorate.config.ConfigPublisher.Content;
 import io.quorate.config.ConfigPublisher.Difference;
 import io.quorate.config.ConfigSnapshot.Origin;
+import io.quorate.config.InstanceEntry.Reply;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +31,8 @@ final class AnswersTest {
 
     @Test
     void keyThatOneReleaseReadsAsASecretIsNotPlain() {
-        Answers.Reply older = reply(Set.of(), keys -> List.of("a", "b").forEach(keys::plain));
-        Answers.Reply newer = reply(Set.of(), keys -> keys.secret("b"));
+        Reply older = reply(Set.of(), keys -> List.of("a", "b").forEach(keys::plain));
+        Reply newer = reply(Set.of(), keys -> keys.secret("b"));
 
         assertThat(decide(UPDATE, older, newer).plainKeys()).containsExactly("a");
         assertThat(decide(UPDATE, newer, older).plainKeys()).containsExactly("a");
@@ -39,7 +41,7 @@ final class AnswersTest {
     @Test
     void unknownPathInADocumentIsRefusedOnlyIfItIsNew() {
         Consumer<KeyUsage> codec = keys -> keys.unknown("pool/mxa", "unknown key");
-        Answers.Reply first = reply(Set.of("other"), codec);
+        Reply first = reply(Set.of("other"), codec);
 
         assertThat(decide(UPDATE, first).reasons()).containsExactly("shop: pool/mxa: unknown key");
         assertThat(decide(UPDATE, first, reply(Set.of("pool/mxa"), codec)).reasons())
@@ -51,8 +53,8 @@ final class AnswersTest {
 
     @Test
     void typoInAGroupOfTheNewerReleaseIsRefused() {
-        Answers.Reply older = reply(Set.of(), keys -> keys.unknown("pool", "unknown key"));
-        Answers.Reply newer = reply(Set.of(), keys -> keys.unknown("pool/mxa", "unknown key"));
+        Reply older = reply(Set.of(), keys -> keys.unknown("pool", "unknown key"));
+        Reply newer = reply(Set.of(), keys -> keys.unknown("pool/mxa", "unknown key"));
 
         assertThat(decide(UPDATE, older, newer).reasons()).containsExactly("shop: pool/mxa: unknown key");
     }
@@ -60,9 +62,11 @@ final class AnswersTest {
     @ParameterizedTest
     @CsvSource({"b, b, true", "a, a, false", "b, c, false"})
     void rolloutAcceptsOnlyARestartThatWasDueBefore(String key, String dueBefore, boolean isAccepted) {
-        Answers.Reply reply = reply(Set.of(dueBefore), keys -> keys.needsRestart(key));
+        Reply reply = reply(Set.of(dueBefore), keys -> keys.needsRestart(key));
 
-        assertThat(decide(UPDATE.inRollout("rollout"), reply).isAccepted()).isEqualTo(isAccepted);
+        assertThat(decide(new PublishRequest(UPDATE, Optional.empty(), "rollout", false), reply)
+                        .isAccepted())
+                .isEqualTo(isAccepted);
         assertThat(decide(UPDATE, reply).isAccepted()).isTrue();
     }
 
@@ -79,12 +83,23 @@ final class AnswersTest {
                 .containsKey("answer.1");
     }
 
-    private static ConfigCheck decide(ConfigUpdate update, Answers.Reply... replies) {
-        Difference difference = new Difference(new Content(1, BEFORE), new Content(0, update.applyTo(BEFORE)));
-        return new Answers(List.of(replies), List.of()).decide(update, BEFORE, difference, Optional.empty());
+    @Test
+    void longestKeyMayBeSetAndAnInvalidOneRemoved() {
+        assertThatCode(() -> PublishRequest.of(UPDATE.set("x".repeat(1024), "1").remove("a\nb")))
+                .doesNotThrowAnyException();
     }
 
-    private static Answers.Reply reply(Set<String> unapplied, Consumer<KeyUsage> codec) {
+    private static ConfigCheck decide(ConfigUpdate update, Reply... replies) {
+        return decide(PublishRequest.of(update), replies);
+    }
+
+    private static ConfigCheck decide(PublishRequest request, Reply... replies) {
+        Difference difference = new Difference(
+                new Content(1, BEFORE), new Content(0, request.update().applyTo(BEFORE)));
+        return new Answers(List.of(replies), List.of()).decide(request, BEFORE, difference, Optional.empty());
+    }
+
+    private static Reply reply(Set<String> unapplied, Consumer<KeyUsage> codec) {
         KeyUsage usage = new KeyUsage();
         codec.accept(usage);
         String answer = InstanceEntry.answer(AFTER, List.of(), usage, unapplied, Optional.empty());

@@ -55,10 +55,7 @@ final class ConfigInputTest {
 
         update.checkWithin(Duration.ofMillis(1))
                 .checkWithin(Duration.ofHours(1))
-                .asCanaryForPercent(100)
-                .set("x".repeat(1024), "1")
-                .remove("a\nb")
-                .requireValidKeys();
+                .asCanaryForPercent(100);
         assertThatIllegalArgumentException().isThrownBy(() -> update.checkWithin(Duration.ofNanos(999_999)));
         assertThatIllegalArgumentException().isThrownBy(() -> update.checkWithin(Duration.ofSeconds(3601)));
         assertThatIllegalArgumentException().isThrownBy(() -> update.keepHistory(0));

@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,16 +71,21 @@ final class ConfigValuesTest {
 
         ConfigUpdate update = first.set("max", "1").forLaterRelease("fee");
 
-        assertThat(update.baseRevision()).isEqualTo(3);
+        assertThat(update.options())
+                .isEqualTo(new ConfigUpdate.Options(
+                        ConfigUpdate.Base.HISTORY,
+                        3,
+                        true,
+                        true,
+                        Optional.of(Duration.ofSeconds(9)),
+                        Set.of("fee", "tax"),
+                        List.of(),
+                        Optional.of(new Rollout.Step(5, true)),
+                        OptionalInt.of(4)));
         assertThat(update.expectedRevision()).hasValue(7);
         assertThat(List.of(update.author(), update.comment())).containsExactly("ana", "spring");
-        assertThat(List.of(update.isForced(), update.requiresAnswer())).containsOnly(true);
-        assertThat(update.promotion(8).checkTimeout()).contains(Duration.ofSeconds(9));
-        assertThat(update.canary()).contains(new CanaryTarget.Share(5, true));
-        assertThat(update.historyLimit()).hasValue(4);
-        assertThat(update.laterKeys()).containsExactly("fee", "tax");
         assertThat(update.changes()).containsOnlyKeys("min", "max");
-        assertThat(first.laterKeys()).containsExactly("tax");
+        assertThat(first.options().laterKeys()).containsExactly("tax");
         assertThat(first.changes()).containsOnlyKeys("min");
     }
 

@@ -1,13 +1,16 @@
 package io.quorate.config.jackson;
 
 import io.quorate.Bytes;
+import io.quorate.Incubating;
+import io.quorate.config.Annotations;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.config.internal.RecordBinder;
-import io.quorate.config.internal.RecordBinder.Kind;
-import io.quorate.config.internal.RecordBinder.Value;
+import io.quorate.config.RecordCodec;
+import io.quorate.config.TextValue;
+import io.quorate.config.TextValue.Kind;
 import io.quorate.internal.PlainText;
+import io.quorate.value.ValueCodec;
 import java.io.CharConversionException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -18,48 +21,42 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes a configuration that is one document, with either version of Jackson. The binder of keys creates the value,
- * unless it cannot, or would ignore something that the user has set up in Jackson. The mapper then creates it.
+ * Decodes a configuration that is one JSON or YAML document, and encodes and decodes the value of an
+ * {@link io.quorate.value.AtomicValue}. {@link JacksonCodec} and {@link Jackson3Codec} create one for their version of
+ * Jackson. The former describes the rules.
  */
-final class DocumentCodec<T> implements ConfigCodec<T> {
-
-    /** One version of Jackson with the user's mapper. Its methods throw {@link InvalidConfigException}. */
-    interface Jackson<T> {
-
-        String format();
-
-        void parse(byte[] document, DocumentValues values);
-
-        /** Lets the mapper create the value, without the unknown properties. */
-        T bind(Bytes document);
-
-        /** Reports the next unknown property after some. Returns false if there is none. */
-        boolean reportUnknown(byte[] document, int skipped, BiConsumer<String, String> unknown);
-
-        /** Returns whether the mapper reads a class otherwise than a new mapper does. */
-        boolean hasSettingsFor(Class<?> part);
-    }
+public abstract class DocumentCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
 
     /** Each unknown property costs the mapper one pass over the document. Further ones are ignored without a report. */
     private static final int MAX_UNKNOWN = 100;
 
-    private final Jackson<T> jackson;
+    private final Class<T> type;
     private final String format;
     private final boolean isSecret;
-    private final @Nullable RecordBinder<T> binder;
 
-    DocumentCodec(Class<T> type, Jackson<T> jackson) {
+    /** Creates the value by the rules for keys. Null if it cannot, or would ignore a setting of the user's mapper. */
+    private final @Nullable RecordCodec<T> binder;
+
+    /**
+     * Decides whether the binder or the mapper creates the values of a type.
+     *
+     * @param hasSettings returns whether the mapper reads a class otherwise than a new mapper does
+     */
+    DocumentCodec(Class<T> type, String format, Collection<?> introspectors, Predicate<Class<?>> hasSettings) {
+        Types.requireKotlinModule(type, introspectors);
         Set<Class<?>> parts = Types.partsOf(type);
-        this.jackson = jackson;
-        this.format = jackson.format();
+        this.type = type;
+        this.format = format;
         this.isSecret = parts.stream().anyMatch(Types::mayBeSecret);
-        RecordBinder<T> found = null;
+        RecordCodec<T> found = null;
         try {
-            found = binder(type, parts);
+            found = binder(parts, hasSettings);
         } catch (IllegalArgumentException e) {
             if (parts.stream().anyMatch(Types::hasDefaultValue)) {
                 throw new IllegalArgumentException(
@@ -71,15 +68,25 @@ final class DocumentCodec<T> implements ConfigCodec<T> {
         this.binder = found;
     }
 
-    @SuppressWarnings("unchecked") // The codec of a record is its binder.
-    private RecordBinder<T> binder(Class<T> type, Set<Class<?>> parts) {
-        RecordBinder<T> found = (RecordBinder<T>) ConfigCodec.ofRecord(type);
+    /** Passes each token of a document on. */
+    abstract void parse(byte[] document, DocumentValues values);
+
+    /** Lets the mapper create a configuration without its unknown properties, or else an atomic value. */
+    abstract @Nullable T map(byte[] document, boolean isConfiguration);
+
+    /**
+     * Reports the next unknown property after some. Returns false if there is none, or if another error comes first.
+     */
+    abstract boolean reportUnknown(byte[] document, int skipped, BiConsumer<String, String> unknown);
+
+    private RecordCodec<T> binder(Set<Class<?>> parts, Predicate<Class<?>> hasSettings) {
+        RecordCodec<T> found = RecordCodec.of(type);
         for (Class<?> part : parts) {
             if (Types.hasJacksonAnnotation(part) || Types.isKotlin(part)) {
                 throw new IllegalArgumentException(
                         part.getName() + " has annotations of Jackson or Kotlin; remove them, or the defaults");
             }
-            if (!isText() || jackson.hasSettingsFor(part)) {
+            if (!isText() || hasSettings.test(part)) {
                 throw new IllegalArgumentException(
                         "the mapper has settings for " + part.getName() + "; pass a new JsonMapper or YAMLMapper");
             }
@@ -92,6 +99,7 @@ final class DocumentCodec<T> implements ConfigCodec<T> {
     }
 
     @Override
+    @Incubating
     public boolean hasDefaults() {
         return binder != null;
     }
@@ -111,6 +119,7 @@ final class DocumentCodec<T> implements ConfigCodec<T> {
     }
 
     @Override
+    @Incubating
     public T decode(ConfigEntries entries, KeyReport keys) {
         if (isSecret) {
             entries.keys().forEach(keys::secret);
@@ -129,6 +138,19 @@ final class DocumentCodec<T> implements ConfigCodec<T> {
         return value;
     }
 
+    @Override
+    public T decode(Bytes document) {
+        return mapped(PlainText.document(document.toByteArray()), false);
+    }
+
+    private T mapped(byte[] document, boolean isConfiguration) {
+        T value = map(document, isConfiguration);
+        if (value == null) {
+            throw new InvalidConfigException("the document is null");
+        }
+        return value;
+    }
+
     private T read(ConfigEntries entries, BiConsumer<String, String> unknown) {
         if (binder != null && entries.isEmpty()) {
             return binder.bind(List.of(), unknown);
@@ -140,9 +162,9 @@ final class DocumentCodec<T> implements ConfigCodec<T> {
         byte[] text = PlainText.document(document.toByteArray());
         DocumentValues parsed = new DocumentValues(format.equals("YAML"), binder == null);
         if (isText()) {
-            jackson.parse(text, parsed);
+            parse(text, parsed);
         }
-        List<Value> values = parsed.all();
+        List<TextValue> values = parsed.all();
         if (binder != null) {
             if (values.isEmpty() || values.get(0).kind() != Kind.GROUP) {
                 throw new InvalidConfigException("the document is null, empty or no group of keys; write {} for none");
@@ -150,10 +172,10 @@ final class DocumentCodec<T> implements ConfigCodec<T> {
             return binder.bind(values.subList(1, values.size()), unknown);
         }
         int skipped = 0;
-        while (skipped < MAX_UNKNOWN && jackson.reportUnknown(text, skipped, unknown)) {
+        while (skipped < MAX_UNKNOWN && reportUnknown(text, skipped, unknown)) {
             skipped++;
         }
-        T value = jackson.bind(document);
+        T value = mapped(text, true);
         if (values.stream().anyMatch(each -> each.kind() == Kind.NULL)) {
             refuseNulls(value, "");
         }
@@ -167,7 +189,7 @@ final class DocumentCodec<T> implements ConfigCodec<T> {
                 Method accessor = component.getAccessor();
                 try {
                     Object part = accessor.trySetAccessible() ? accessor.invoke(value) : "";
-                    if (part == null && !RecordBinder.isNullable(component)) {
+                    if (part == null && !Annotations.isNullable(component)) {
                         throw new InvalidConfigException(path + component.getName() + ": missing; it is not @Nullable");
                     }
                     refuseNulls(part, path + component.getName() + "/");
@@ -182,6 +204,12 @@ final class DocumentCodec<T> implements ConfigCodec<T> {
         } else if (value instanceof Optional<?> optional) {
             refuseNulls(optional.orElse(null), path);
         }
+    }
+
+    /** Joins the names and indexes that lead to an error. */
+    final String join(Stream<String> steps) {
+        String path = steps.collect(Collectors.joining("/"));
+        return path.isEmpty() ? type.getSimpleName() : path;
     }
 
     /** Describes an error of the parser without its message, which may repeat a value. */

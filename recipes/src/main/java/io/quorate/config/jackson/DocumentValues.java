@@ -1,8 +1,8 @@
 package io.quorate.config.jackson;
 
 import io.quorate.config.InvalidConfigException;
-import io.quorate.config.internal.RecordBinder.Kind;
-import io.quorate.config.internal.RecordBinder.Value;
+import io.quorate.config.TextValue;
+import io.quorate.config.TextValue.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +24,7 @@ final class DocumentValues {
 
     private final boolean isYaml;
     private final boolean isForMapper;
-    private final List<Value> values = new ArrayList<>();
+    private final List<TextValue> values = new ArrayList<>();
     private final List<String> names = new ArrayList<>();
 
     /** The index of the next element for each open list, and -1 for each open group. */
@@ -39,7 +39,7 @@ final class DocumentValues {
     }
 
     /** Returns the values in their order. The first is the document itself. */
-    List<Value> all() {
+    List<TextValue> all() {
         return values;
     }
 
@@ -90,7 +90,7 @@ final class DocumentValues {
     }
 
     private void addValue(Kind kind, String text) {
-        Value value = new Value(List.copyOf(names), kind, text);
+        TextValue value = new TextValue(List.copyOf(names), kind, text);
         int length = value.key().length();
         characters += length + text.length();
         if (length > MAX_KEY || characters > MAX_CHARACTERS) {

@@ -1,16 +1,11 @@
 package io.quorate.config.jackson;
 
 import io.quorate.Bytes;
-import io.quorate.config.ConfigCodec;
-import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.internal.PlainText;
 import io.quorate.value.AtomicValue;
-import io.quorate.value.ValueCodec;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -40,25 +35,24 @@ import tools.jackson.databind.type.LogicalType;
  * decodes a configuration that is one JSON or YAML document, and encodes and decodes the value of an
  * {@link AtomicValue}. It refuses the same documents for the same reasons.
  */
-public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
+public final class Jackson3Codec<T> extends DocumentCodec<T> {
 
-    private final Class<T> type;
     private final ObjectReader reader;
     private final ObjectReader valueReader;
     private final ObjectWriter writer;
-    private final DocumentCodec<T> documents;
 
     private Jackson3Codec(ObjectMapper mapper, Class<T> type) {
-        this.type = type;
+        super(
+                type,
+                mapper.tokenStreamFactory().getFormatName(),
+                mapper.reader().getConfig().getAnnotationIntrospector().allIntrospectors(),
+                part -> hasSettings(mapper, part));
         this.valueReader = mapper.readerFor(type)
                 .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION);
         this.reader = strict(valueReader);
         this.writer = mapper.writerFor(type);
-        Types.requireKotlinModule(
-                type, reader.getConfig().getAnnotationIntrospector().allIntrospectors());
-        this.documents = new DocumentCodec<>(type, new Adapter(mapper));
     }
 
     private static ObjectReader strict(ObjectReader reader) {
@@ -86,39 +80,8 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
         try {
             return Bytes.of(writer.writeValueAsBytes(value));
         } catch (JacksonException e) {
-            throw new IllegalArgumentException("Jackson cannot write a " + type.getSimpleName(), e);
-        }
-    }
-
-    @Override
-    public boolean hasDefaults() {
-        return documents.hasDefaults();
-    }
-
-    @Override
-    public T decode(ConfigEntries entries) {
-        return documents.decode(entries);
-    }
-
-    @Override
-    public T decode(ConfigEntries entries, KeyReport keys) {
-        return documents.decode(entries, keys);
-    }
-
-    @Override
-    public T decode(Bytes document) {
-        return read(valueReader, document);
-    }
-
-    private T read(ObjectReader with, Bytes document) {
-        try {
-            T value = with.readValue(PlainText.document(document.toByteArray()));
-            if (value == null) {
-                throw new InvalidConfigException("the document is null");
-            }
-            return value;
-        } catch (JacksonException e) {
-            throw refusal(e);
+            throw new IllegalArgumentException(
+                    "Jackson cannot write a " + value.getClass().getSimpleName(), e);
         }
     }
 
@@ -127,16 +90,14 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
             return new InvalidConfigException(path(e) + ": " + reason(e));
         }
         TokenStreamLocation at = error.getLocation();
-        return new InvalidConfigException(DocumentCodec.syntaxError(error)
-                + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()));
+        return new InvalidConfigException(
+                syntaxError(error) + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()));
     }
 
     private String path(DatabindException e) {
-        String path = e.getPath().stream()
+        return join(e.getPath().stream()
                 .map(step ->
-                        step.getPropertyName() == null ? Integer.toString(step.getIndex()) : step.getPropertyName())
-                .collect(Collectors.joining("/"));
-        return path.isEmpty() ? type.getSimpleName() : path;
+                        step.getPropertyName() == null ? Integer.toString(step.getIndex()) : step.getPropertyName()));
     }
 
     private static String reason(DatabindException e) {
@@ -152,105 +113,91 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
         return "does not fit";
     }
 
-    /** Lets the shared code use this version of Jackson. */
-    private final class Adapter implements DocumentCodec.Jackson<T> {
-        private final ObjectMapper mapper;
-
-        Adapter(ObjectMapper mapper) {
-            this.mapper = mapper;
-        }
-
-        @Override
-        public String format() {
-            return mapper.tokenStreamFactory().getFormatName();
-        }
-
-        @Override
-        public void parse(byte[] document, DocumentValues values) {
-            try (JsonParser parser = reader.createParser(document)) {
-                while (parser.nextToken() != null) {
-                    long width = parser.currentLocation().getCharOffset()
-                            - parser.currentTokenLocation().getCharOffset();
-                    values.add(
-                            parser,
-                            parser.currentToken().name(),
-                            parser.getString(),
-                            parser.getTypeId() != null,
-                            width);
-                }
-            } catch (JacksonException e) {
-                throw refusal(e);
+    @Override
+    void parse(byte[] document, DocumentValues values) {
+        try (JsonParser parser = reader.createParser(document)) {
+            while (parser.nextToken() != null) {
+                long width = parser.currentLocation().getCharOffset()
+                        - parser.currentTokenLocation().getCharOffset();
+                values.add(parser, parser.currentToken().name(), parser.getString(), parser.getTypeId() != null, width);
             }
+        } catch (JacksonException e) {
+            throw refusal(e);
         }
+    }
 
-        @Override
-        public T bind(Bytes document) {
-            return read(reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), document);
+    @Override
+    @Nullable
+    T map(byte[] document, boolean isConfiguration) {
+        try {
+            return (isConfiguration ? reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) : valueReader)
+                    .readValue(document);
+        } catch (JacksonException e) {
+            throw refusal(e);
         }
+    }
 
-        /** Only Jackson's exception has the right path. */
-        @Override
-        public boolean reportUnknown(byte[] document, int skipped, BiConsumer<String, String> unknown) {
-            try {
-                reader.withHandler(new SkipUnknown(skipped)).readValue(document);
-                return false;
-            } catch (UnrecognizedPropertyException e) {
-                unknown.accept(path(e), DocumentCodec.unknownKey(e.getKnownPropertyIds()));
-                return true;
-            } catch (JacksonException e) {
-                // The caller reads the document again, and reports this error.
-                return false;
-            }
+    /** Only Jackson's exception has the right path. */
+    @Override
+    boolean reportUnknown(byte[] document, int skipped, BiConsumer<String, String> unknown) {
+        try {
+            reader.withHandler(new SkipUnknown(skipped)).readValue(document);
+            return false;
+        } catch (UnrecognizedPropertyException e) {
+            unknown.accept(path(e), unknownKey(e.getKnownPropertyIds()));
+            return true;
+        } catch (JacksonException e) {
+            // The caller reads the document again, and reports this error.
+            return false;
         }
+    }
 
-        @Override
-        public boolean hasSettingsFor(Class<?> part) {
-            if (!settings(mapper, part).equals(settings(JsonMapper.shared(), part))) {
-                return true;
-            }
-            try {
-                DeserializationContext context = mapper._deserializationContext();
-                ValueDeserializer<?> found = context.findRootValueDeserializer(mapper.constructType(part));
-                return Types.isCustom(part, found, found.getKnownPropertyNames())
-                        || !Types.isJacksons(context.findKeyDeserializer(mapper.constructType(String.class), null))
-                        || Types.samples(part).anyMatch(sample -> refuses(sample, part));
-            } catch (DatabindException e) {
-                // Jackson cannot create the type, so no setting could apply to it.
-                return false;
-            }
+    private static boolean hasSettings(ObjectMapper mapper, Class<?> part) {
+        if (!settings(mapper, part).equals(settings(JsonMapper.shared(), part))) {
+            return true;
         }
+        try {
+            DeserializationContext context = mapper._deserializationContext();
+            ValueDeserializer<?> found = context.findRootValueDeserializer(mapper.constructType(part));
+            return Types.isCustom(part, found, found.getKnownPropertyNames())
+                    || !Types.isJacksons(context.findKeyDeserializer(mapper.constructType(String.class), null))
+                    || Types.samples(part).anyMatch(sample -> refuses(mapper, sample, part));
+        } catch (DatabindException e) {
+            // Jackson cannot create the type, so no setting could apply to it.
+            return false;
+        }
+    }
 
-        private boolean refuses(String sample, Class<?> part) {
-            try {
-                mapper.treeToValue(mapper.getNodeFactory().stringNode(sample), part);
-                return false;
-            } catch (JacksonException e) {
-                return e instanceof MismatchedInputException;
-            }
+    private static boolean refuses(ObjectMapper mapper, String sample, Class<?> part) {
+        try {
+            mapper.treeToValue(mapper.getNodeFactory().stringNode(sample), part);
+            return false;
+        } catch (JacksonException e) {
+            return e instanceof MismatchedInputException;
         }
+    }
 
-        private List<@Nullable Object> settings(ObjectMapper of, Class<?> part) {
-            DeserializationConfig config = strict(of.reader()).getConfig();
-            return Arrays.asList(
-                    Stream.of(DeserializationFeature.values())
-                            .filter(config::isEnabled)
-                            .toList(),
-                    config.useRootWrapping(),
-                    Stream.of(EnumFeature.values())
-                            .filter(each -> each.name().startsWith("READ"))
-                            .map(config::isEnabled)
-                            .toList(),
-                    config.isEnabled(MapperFeature.ALLOW_COERCION_OF_SCALARS),
-                    config.getProblemHandlers(),
-                    config.getDefaultTyper(null),
-                    config.getDefaultNullHandling(),
-                    config.findMixInClassFor(part),
-                    config.findConfigOverride(part),
-                    Stream.of(LogicalType.values())
-                            .flatMap(kind -> Stream.of(CoercionInputShape.values())
-                                    .map(shape -> config.findCoercionAction(kind, part, shape)))
-                            .toList());
-        }
+    private static List<@Nullable Object> settings(ObjectMapper of, Class<?> part) {
+        DeserializationConfig config = strict(of.reader()).getConfig();
+        return Arrays.asList(
+                Stream.of(DeserializationFeature.values())
+                        .filter(config::isEnabled)
+                        .toList(),
+                config.useRootWrapping(),
+                Stream.of(EnumFeature.values())
+                        .filter(each -> each.name().startsWith("READ"))
+                        .map(config::isEnabled)
+                        .toList(),
+                config.isEnabled(MapperFeature.ALLOW_COERCION_OF_SCALARS),
+                config.getProblemHandlers(),
+                config.getDefaultTyper(null),
+                config.getDefaultNullHandling(),
+                config.findMixInClassFor(part),
+                config.findConfigOverride(part),
+                Stream.of(LogicalType.values())
+                        .flatMap(kind -> Stream.of(CoercionInputShape.values())
+                                .map(shape -> config.findCoercionAction(kind, part, shape)))
+                        .toList());
     }
 
     /** Skips the first unknown properties. */

@@ -22,16 +22,12 @@ import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import io.quorate.Bytes;
 import io.quorate.config.ConfigCodec;
-import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.internal.PlainText;
 import io.quorate.value.AtomicValue;
-import io.quorate.value.ValueCodec;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,29 +51,24 @@ import org.jspecify.annotations.Nullable;
  * release can read what an earlier one has stored. Unknown properties are still refused, because an update would drop
  * them.
  */
-public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
+public final class JacksonCodec<T> extends DocumentCodec<T> {
 
-    private final Class<T> type;
     private final ObjectReader reader;
     private final ObjectReader valueReader;
     private final ObjectWriter writer;
-    private final DocumentCodec<T> documents;
 
     private JacksonCodec(ObjectMapper mapper, Class<T> type) {
-        if (mapper.getFactory().getClass().getSimpleName().equals("YAMLAnchorReplayingFactory")) {
-            throw new IllegalArgumentException("the YAMLAnchorReplayingFactory of Jackson 2 drops an alias within an"
-                    + " anchored value; pass a new YAMLMapper, or use that factory of Jackson 3");
-        }
-        this.type = type;
+        super(
+                type,
+                mapper.getFactory().getFormatName(),
+                mapper.reader().getConfig().getAnnotationIntrospector().allIntrospectors(),
+                part -> hasSettings(mapper, part));
         this.valueReader = mapper.readerFor(type)
                 .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
         this.reader = strict(valueReader);
         this.writer = mapper.writerFor(type);
-        Types.requireKotlinModule(
-                type, reader.getConfig().getAnnotationIntrospector().allIntrospectors());
-        this.documents = new DocumentCodec<>(type, new Adapter(mapper));
     }
 
     private static ObjectReader strict(ObjectReader reader) {
@@ -97,6 +88,10 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
      */
     @SuppressWarnings("exports") // A caller that has a mapper reads its module.
     public static <T> JacksonCodec<T> of(ObjectMapper mapper, Class<T> type) {
+        if (mapper.getFactory().getClass().getSimpleName().equals("YAMLAnchorReplayingFactory")) {
+            throw new IllegalArgumentException("the YAMLAnchorReplayingFactory of Jackson 2 drops an alias within an"
+                    + " anchored value; pass a new YAMLMapper, or use that factory of Jackson 3");
+        }
         return new JacksonCodec<>(mapper, type);
     }
 
@@ -105,39 +100,8 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
         try {
             return Bytes.of(writer.writeValueAsBytes(value));
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("Jackson cannot write a " + type.getSimpleName(), e);
-        }
-    }
-
-    @Override
-    public boolean hasDefaults() {
-        return documents.hasDefaults();
-    }
-
-    @Override
-    public T decode(ConfigEntries entries) {
-        return documents.decode(entries);
-    }
-
-    @Override
-    public T decode(ConfigEntries entries, KeyReport keys) {
-        return documents.decode(entries, keys);
-    }
-
-    @Override
-    public T decode(Bytes document) {
-        return read(valueReader, document);
-    }
-
-    private T read(ObjectReader with, Bytes document) {
-        try {
-            T value = with.readValue(PlainText.document(document.toByteArray()), type);
-            if (value == null) {
-                throw new InvalidConfigException("the document is null");
-            }
-            return value;
-        } catch (IOException e) {
-            throw refusal(e);
+            throw new IllegalArgumentException(
+                    "Jackson cannot write a " + value.getClass().getSimpleName(), e);
         }
     }
 
@@ -146,15 +110,13 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
             return new InvalidConfigException(path(e) + ": " + reason(e));
         }
         JsonLocation at = error instanceof JsonProcessingException e ? e.getLocation() : null;
-        return new InvalidConfigException(DocumentCodec.syntaxError(error)
-                + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()));
+        return new InvalidConfigException(
+                syntaxError(error) + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()));
     }
 
     private String path(JsonMappingException e) {
-        String path = e.getPath().stream()
-                .map(step -> step.getFieldName() == null ? Integer.toString(step.getIndex()) : step.getFieldName())
-                .collect(Collectors.joining("/"));
-        return path.isEmpty() ? type.getSimpleName() : path;
+        return join(e.getPath().stream()
+                .map(step -> step.getFieldName() == null ? Integer.toString(step.getIndex()) : step.getFieldName()));
     }
 
     private static String reason(JsonMappingException e) {
@@ -167,101 +129,91 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
         if (e instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
             return "missing, or not a " + mismatch.getTargetType().getSimpleName();
         }
-        return e.getCause() instanceof JsonParseException cause ? DocumentCodec.syntaxError(cause) : "does not fit";
+        return e.getCause() instanceof JsonParseException cause ? syntaxError(cause) : "does not fit";
     }
 
-    /** Lets the shared code use this version of Jackson. */
-    private final class Adapter implements DocumentCodec.Jackson<T> {
-        private final ObjectMapper mapper;
-
-        Adapter(ObjectMapper mapper) {
-            this.mapper = mapper;
-        }
-
-        @Override
-        public String format() {
-            return mapper.getFactory().getFormatName();
-        }
-
-        @Override
-        public void parse(byte[] document, DocumentValues values) {
-            try (JsonParser parser = reader.createParser(document)) {
-                while (parser.nextToken() != null) {
-                    long width = parser.currentLocation().getCharOffset()
-                            - parser.currentTokenLocation().getCharOffset();
-                    values.add(
-                            parser, parser.currentToken().name(), parser.getText(), parser.getTypeId() != null, width);
-                }
-            } catch (IOException e) {
-                throw refusal(e);
+    @Override
+    void parse(byte[] document, DocumentValues values) {
+        try (JsonParser parser = reader.createParser(document)) {
+            while (parser.nextToken() != null) {
+                long width = parser.currentLocation().getCharOffset()
+                        - parser.currentTokenLocation().getCharOffset();
+                values.add(parser, parser.currentToken().name(), parser.getText(), parser.getTypeId() != null, width);
             }
+        } catch (IOException e) {
+            throw refusal(e);
         }
+    }
 
-        @Override
-        public T bind(Bytes document) {
-            return read(reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), document);
+    @Override
+    @Nullable
+    T map(byte[] document, boolean isConfiguration) {
+        try {
+            return (isConfiguration ? reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) : valueReader)
+                    .readValue(document);
+        } catch (IOException e) {
+            throw refusal(e);
         }
+    }
 
-        /** Only Jackson's exception has the right path. */
-        @Override
-        public boolean reportUnknown(byte[] document, int skipped, BiConsumer<String, String> unknown) {
-            try {
-                reader.withHandler(new SkipUnknown(skipped)).readValue(document);
-                return false;
-            } catch (UnrecognizedPropertyException e) {
-                unknown.accept(path(e), DocumentCodec.unknownKey(e.getKnownPropertyIds()));
-                return true;
-            } catch (IOException e) {
-                // The caller reads the document again, and reports this error.
-                return false;
-            }
+    /** Only Jackson's exception has the right path. */
+    @Override
+    boolean reportUnknown(byte[] document, int skipped, BiConsumer<String, String> unknown) {
+        try {
+            reader.withHandler(new SkipUnknown(skipped)).readValue(document);
+            return false;
+        } catch (UnrecognizedPropertyException e) {
+            unknown.accept(path(e), unknownKey(e.getKnownPropertyIds()));
+            return true;
+        } catch (IOException e) {
+            // The caller reads the document again, and reports this error.
+            return false;
         }
+    }
 
-        @Override
-        public boolean hasSettingsFor(Class<?> part) {
-            if (!settings(mapper, part).equals(settings(new ObjectMapper(), part))) {
-                return true;
-            }
-            try {
-                DeserializationContext context = ((DefaultDeserializationContext) mapper.getDeserializationContext())
-                        .createDummyInstance(mapper.getDeserializationConfig());
-                JsonDeserializer<?> found = context.findRootValueDeserializer(mapper.constructType(part));
-                return Types.isCustom(part, found, found.getKnownPropertyNames())
-                        || !Types.isJacksons(context.findKeyDeserializer(mapper.constructType(String.class), null))
-                        || Types.samples(part).anyMatch(sample -> refuses(sample, part));
-            } catch (JsonMappingException e) {
-                // Jackson cannot create the type, so no setting could apply to it.
-                return false;
-            }
+    private static boolean hasSettings(ObjectMapper mapper, Class<?> part) {
+        if (!settings(mapper, part).equals(settings(new ObjectMapper(), part))) {
+            return true;
         }
+        try {
+            DeserializationContext context = ((DefaultDeserializationContext) mapper.getDeserializationContext())
+                    .createDummyInstance(mapper.getDeserializationConfig());
+            JsonDeserializer<?> found = context.findRootValueDeserializer(mapper.constructType(part));
+            return Types.isCustom(part, found, found.getKnownPropertyNames())
+                    || !Types.isJacksons(context.findKeyDeserializer(mapper.constructType(String.class), null))
+                    || Types.samples(part).anyMatch(sample -> refuses(mapper, sample, part));
+        } catch (JsonMappingException e) {
+            // Jackson cannot create the type, so no setting could apply to it.
+            return false;
+        }
+    }
 
-        private boolean refuses(String sample, Class<?> part) {
-            try {
-                mapper.treeToValue(mapper.getNodeFactory().textNode(sample), part);
-                return false;
-            } catch (IOException e) {
-                return e instanceof MismatchedInputException;
-            }
+    private static boolean refuses(ObjectMapper mapper, String sample, Class<?> part) {
+        try {
+            mapper.treeToValue(mapper.getNodeFactory().textNode(sample), part);
+            return false;
+        } catch (IOException e) {
+            return e instanceof MismatchedInputException;
         }
+    }
 
-        private List<@Nullable Object> settings(ObjectMapper of, Class<?> part) {
-            DeserializationConfig config = strict(of.reader()).getConfig();
-            return Arrays.asList(
-                    Stream.of(DeserializationFeature.values())
-                            .filter(config::isEnabled)
-                            .toList(),
-                    config.useRootWrapping(),
-                    config.isEnabled(MapperFeature.ALLOW_COERCION_OF_SCALARS),
-                    config.getProblemHandlers(),
-                    config.getDefaultTyper(null),
-                    config.getDefaultSetterInfo(),
-                    config.findMixInClassFor(part),
-                    config.findConfigOverride(part),
-                    Stream.of(LogicalType.values())
-                            .flatMap(kind -> Stream.of(CoercionInputShape.values())
-                                    .map(shape -> config.findCoercionAction(kind, part, shape)))
-                            .toList());
-        }
+    private static List<@Nullable Object> settings(ObjectMapper of, Class<?> part) {
+        DeserializationConfig config = strict(of.reader()).getConfig();
+        return Arrays.asList(
+                Stream.of(DeserializationFeature.values())
+                        .filter(config::isEnabled)
+                        .toList(),
+                config.useRootWrapping(),
+                config.isEnabled(MapperFeature.ALLOW_COERCION_OF_SCALARS),
+                config.getProblemHandlers(),
+                config.getDefaultTyper(null),
+                config.getDefaultSetterInfo(),
+                config.findMixInClassFor(part),
+                config.findConfigOverride(part),
+                Stream.of(LogicalType.values())
+                        .flatMap(kind -> Stream.of(CoercionInputShape.values())
+                                .map(shape -> config.findCoercionAction(kind, part, shape)))
+                        .toList());
     }
 
     /** Skips the first unknown properties. */

@@ -1,6 +1,6 @@
 package io.quorate.config.jackson;
 
-import io.quorate.config.internal.RecordBinder;
+import io.quorate.config.Annotations;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -59,15 +59,15 @@ final class Types {
     }
 
     static boolean hasDefaultValue(Class<?> part) {
-        return RecordBinder.hasAnnotation("DefaultValue", elementsOf(part).toArray(AnnotatedElement[]::new));
+        return Annotations.hasAnnotation("DefaultValue", elementsOf(part).toArray(AnnotatedElement[]::new));
     }
 
     /** Finds Jackson's annotations, and the user's that bundle them, by the annotation that marks them. */
     static boolean hasJacksonAnnotation(Class<?> part) {
         return elementsOf(part)
                 .flatMap(element -> Stream.of(element.getAnnotations()))
-                .anyMatch(each -> RecordBinder.hasAnnotation("JacksonAnnotation", each.annotationType())
-                        || RecordBinder.hasAnnotation("JacksonAnnotationsInside", each.annotationType()));
+                .anyMatch(each -> Annotations.hasAnnotation("JacksonAnnotation", each.annotationType())
+                        || Annotations.hasAnnotation("JacksonAnnotationsInside", each.annotationType()));
     }
 
     private static Stream<AnnotatedElement> elementsOf(Class<?> type) {

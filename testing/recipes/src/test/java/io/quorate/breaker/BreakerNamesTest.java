@@ -20,7 +20,7 @@ final class BreakerNamesTest extends BreakerModel {
     @Test
     void unusedNamesFreeTheirEntriesAndMemory() {
         Quorate client = open("crawler");
-        await(CircuitBreaker.connect(client));
+        await(CircuitBreaker.connectAsync(client));
         long watches = fixture().audit().watches();
         for (int host = 0; host < 10_500; host++) {
             call(CircuitBreaker.of(client, "hosts/" + host, SENSITIVE), 1, host % 500 != 0);
@@ -43,7 +43,7 @@ final class BreakerNamesTest extends BreakerModel {
     @Test
     void lockOvertakesTheCommitsOfManyFailingNames() {
         Quorate client = open("crawler");
-        await(CircuitBreaker.connect(client));
+        await(CircuitBreaker.connectAsync(client));
         for (int host = 0; host < 500; host++) {
             call(CircuitBreaker.of(client, "hosts/" + host, SENSITIVE), 1, false);
         }
@@ -141,7 +141,7 @@ final class BreakerNamesTest extends BreakerModel {
     @Test
     void limitOfReportsIsLoggedOnceAndHoldsPerSession() {
         Quorate client = open("crawler");
-        await(CircuitBreaker.connect(client));
+        await(CircuitBreaker.connectAsync(client));
         assertThat(logOf(() -> {
                     for (int host = 0; host < 210; host++) {
                         call(CircuitBreaker.of(client, "hosts/" + host, SENSITIVE), 1, false);
@@ -161,7 +161,7 @@ final class BreakerNamesTest extends BreakerModel {
     @Test
     void toolOverridesWithoutStartingABreaker() throws InterruptedException {
         Quorate client = open("a");
-        await(CircuitBreaker.connect(client));
+        await(CircuitBreaker.connectAsync(client));
 
         CircuitBreaker.overrideByName(client, "payments", ManualOverride.forcedOpen("repair", Duration.ofHours(1)));
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
+import io.quorate.TimeoutExceededException;
 import io.quorate.breaker.CircuitBreaker.State;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Watch;
@@ -26,7 +27,7 @@ final class BreakerWatchTest extends BreakerModel {
         Quorate client = openAltered();
 
         assertThat(logOf(() -> {
-                    CircuitBreaker.connect(client);
+                    CircuitBreaker.connectAsync(client);
                     pass(3);
                 }))
                 .filteredOn(line -> line.contains("until they get a watch"))
@@ -86,14 +87,26 @@ final class BreakerWatchTest extends BreakerModel {
     void connectFailsWhenTheClientCloses() {
         refuseAtOnce("watch(SUBTREE)");
         Quorate client = openAltered();
-        CompletableFuture<Void> connected = CircuitBreaker.connect(client);
+        CompletableFuture<Void> connected = CircuitBreaker.connectAsync(client);
 
         await(client.closeAsync());
         settle();
 
         assertThat(connected).isCompletedExceptionally();
-        assertThat(CircuitBreaker.connect(client)).isCompletedExceptionally();
+        assertThat(CircuitBreaker.connectAsync(client)).isCompletedExceptionally();
         assertThatThrownBy(() -> CircuitBreaker.allOf(client)).isInstanceOf(SessionClosedException.class);
+    }
+
+    @Test
+    void connectWaitsUntilTheStatesAreKnown() throws InterruptedException {
+        refuseAtOnce("watch(SUBTREE)");
+        Quorate client = openAltered();
+        assertThatThrownBy(() -> CircuitBreaker.connect(client)).isInstanceOf(TimeoutExceededException.class);
+        altered.clear();
+
+        CircuitBreaker.connect(client);
+
+        assertIs(client.circuitBreaker(NAME), State.CLOSED, true);
     }
 
     @Test

@@ -88,7 +88,7 @@ final class Fleet {
                     .namespace(Key.of(isShared ? "all" : "alone-" + number))
                     .callbackExecutor(world.time().newEventLoop("callbacks-" + number))
                     .openAsync(world.newBackend()));
-            world.await(CircuitBreaker.connect(client));
+            world.await(CircuitBreaker.connectAsync(client));
             breaker = CircuitBreaker.of(client, "service", options);
             for (int i = 0; i < options.slidingWindowSize(); i++) {
                 breaker.acquirePermission().onSuccess();

@@ -82,7 +82,7 @@ final class ForeignBreakerDataTest extends BreakerModel {
     }
 
     private List<BreakerSnapshot.Instance> instances() {
-        Watcher<SortedMap<String, BreakerSnapshot>> all = CircuitBreaker.watchAll(peer());
+        Watcher<SortedMap<String, BreakerSnapshot>> all = peer().admin().watchCircuitBreakers();
         eventually(all::isConnected, "the operator has the entries");
         return all.current().values().stream()
                 .flatMap(snapshot -> snapshot.instances().stream())

@@ -62,7 +62,7 @@ final class OverridesTest extends BreakerModel {
 
     @Test
     void anyClientDeletesAnOverrideAfterItsTime() {
-        await(CircuitBreaker.connect(open("uses other names")));
+        await(CircuitBreaker.connectAsync(open("uses other names")));
         write(OVERRIDE, new StoredOverride(REPAIR, 0).encode());
 
         pass(59);

@@ -2,11 +2,7 @@ package io.quorate.breaker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.BackendUnavailableException;
-import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.spi.Read;
-import io.quorate.spi.Session;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.ThrowingOnce;
 import java.io.IOException;
@@ -14,7 +10,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -110,40 +105,6 @@ final class ThrowingPredicateTest {
         Throwable failure = called.handle((result, thrown) -> thrown).join();
         if (!(failure instanceof CircuitBreakerOpenException)) {
             assertThat(Optional.ofNullable(failure)).isEqualTo(returns ? Optional.empty() : Optional.of(down));
-        }
-    }
-
-    @Test
-    void guardOpensAndClosesAfterItsTickerThrew() {
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            ModelFixture model = new ModelFixture(seed, Duration.ofMillis(seed % 4));
-            RandomGenerator random = model.time().random();
-            ThrowingOnce fault = new ThrowingOnce(1 + random.nextInt(100), random);
-            TamperedBackend backend = new TamperedBackend(model.backend());
-            GuardedBackend guard = GuardedBackend.around(
-                    backend, GuardedBackendOptions.builder().build(), () -> {
-                        fault.pass();
-                        return model.time().ticker().nanos();
-                    });
-            Session session = model.await(guard.open(model.options("tester")));
-            model.time().advance(Duration.ofSeconds(random.nextInt(20)));
-
-            backend.answerWith(() -> CompletableFuture.failedFuture(new BackendUnavailableException("down", null)));
-            while (guard.view().state() == CircuitBreaker.State.CLOSED) {
-                session.get(Key.of("/a"), Read.LATEST);
-                model.time().advance(Duration.ofMillis(20));
-            }
-            backend.answerWith(null);
-            model.eventually(() -> guard.view().state() == CircuitBreaker.State.CLOSED, "the guard closes by itself");
-            backend.describeAs(view -> {
-                throw new AssertionError("the members cannot be described");
-            });
-            model.eventually(() -> guard.view().state() == CircuitBreaker.State.OPEN, "it still looks at the members");
-            backend.describeAs(view -> view);
-            model.eventually(() -> guard.view().state() == CircuitBreaker.State.CLOSED, "and closes again");
-            assertThat(model.time().uncaught()).isEmpty();
-            guard.close();
-            model.close();
         }
     }
 }

@@ -148,7 +148,8 @@ final class ConfigCheckTest extends RecipeContract {
         publish(max(5));
         start("a");
 
-        assertThatThrownBy(() -> await(publisher.rollbackToAsync(bad, "ana")))
+        assertThatThrownBy(() -> await(
+                        publisher.publishAsync(ConfigUpdate.rollbackTo(bad).by("ana"))))
                 .isInstanceOf(ConfigRefusedException.class);
         assertThat(publish(ConfigUpdate.rollbackTo(bad).force()).check()).isEmpty();
     }

@@ -109,7 +109,8 @@ final class ConfigDeploymentTest extends RecipeContract {
         pass(30);
         assertThat(status(operator).toString()).contains("a kept " + good + ": max is not positive");
 
-        await(operator.configPublisher(NAME).rollbackToAsync(good, "ana"));
+        await(operator.configPublisher(NAME)
+                .publishAsync(ConfigUpdate.rollbackTo(good).by("ana")));
 
         assertThat(await(watcher.awaitAsync(any -> any.revision() > good)).value())
                 .isEqualTo(new Limit(1));

@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class ConfigOperatorTest extends RecipeContract {
 
     private static final String NAME = "shop";
-    private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
 
     record Limits(int min, int max) {}
 
@@ -95,7 +94,8 @@ final class ConfigOperatorTest extends RecipeContract {
 
         assertThat(publisher.diff(first.revision(), second.revision()))
                 .hasToString(first.revision() + " -> " + second.revision() + ", - min, + step, * max");
-        Publication third = publisher.rollbackTo(first.revision(), "bo");
+        Publication third =
+                publisher.publish(ConfigUpdate.rollbackTo(first.revision()).by("bo"));
         assertThat(publisher.history())
                 .extracting(ConfigPublisher.Revision::revision)
                 .containsExactly(3L, 2L, 1L);
@@ -126,8 +126,8 @@ final class ConfigOperatorTest extends RecipeContract {
     @Test
     void toolSeesAllConfigurationsAndTheirInstances() {
         Quorate tool = open("tool");
-        var contents = ConfigPublisher.watchAll(tool);
-        var instances = ConfigPublisher.watchAllInstances(tool);
+        var contents = tool.admin().watchConfigs();
+        var instances = tool.admin().watchConfigInstances();
         long revision = publish(tool, limits(1, 2));
         ConfigWatcher<Limits> watcher = watcher().start(open("a"));
         watcher().publishStatus(false).start(open("silent"));
@@ -168,6 +168,7 @@ final class ConfigOperatorTest extends RecipeContract {
     void listenerOfTheClientReceivesEachDecision() {
         List<QuorateListener.Event> events = new ArrayList<>();
         Quorate client = open("a", options -> options.listener(events::add));
+        Instant start = client.context().clock().instant();
         long invalid = publish(client, limits(2, 1));
         ConfigWatcher<Limits> watcher = watcher().start(client);
         settle();
@@ -184,7 +185,8 @@ final class ConfigOperatorTest extends RecipeContract {
                         new ConfigEvent.Rejected(NAME, later, valid, "min is above max"),
                         new ConfigEvent.RefusalChanged(NAME, true))
                 .allMatch(event -> event.toString().contains(NAME));
-        assertThat(watcher.current().loadedAt()).isEqualTo(NOON);
+        assertThat(watcher.current().loadedAt())
+                .isBetween(start, client.context().clock().instant());
         assertThat(watcher.current().toString()).contains("Limits[min=1, max=2]");
     }
 
@@ -295,7 +297,7 @@ final class ConfigOperatorTest extends RecipeContract {
         publisher.publish(limits(1, 3).asCanaryForPercent(1));
         publisher.withdrawCanary();
         publisher.rollOut(limits(1, 4), Rollout.inSteps("1").bake(Duration.ZERO));
-        publisher.rollbackTo(1, "ana");
+        publisher.publish(ConfigUpdate.rollbackTo(1).by("ana"));
         assertThat(publisher.delete(true)).isTrue();
         assertThat(publisher.delete(true)).isFalse();
 
@@ -324,11 +326,20 @@ final class ConfigOperatorTest extends RecipeContract {
     }
 
     @Test
+    void updateWhoseChangeWasDroppedIsRefused() {
+        ConfigPublisher publisher = open("a").configPublisher(NAME);
+        ConfigUpdate empty = ConfigUpdate.create();
+
+        assertThatThrownBy(() -> publisher.publish(empty)).hasMessageContaining("use the result of set");
+        assertThat(publish(clients().get(0), empty.keepHistory(3))).isEqualTo(1);
+    }
+
+    @Test
     void plainDocumentIsListedPublishedAndDeleted() throws InterruptedException {
         Quorate tool = open("tool");
         ConfigPublisher publisher = tool.configPublisher(NAME);
         Key root = ConfigKeys.of(tool, NAME).root();
-        var all = ConfigPublisher.watchAll(tool);
+        var all = tool.admin().watchConfigs();
         await(tool.commitAsync(Commit.builder().create(root, Bytes.EMPTY).build()));
         assertThat(publisher.current().entries().keys()).isEmpty();
 
@@ -421,8 +432,7 @@ final class ConfigOperatorTest extends RecipeContract {
 
     private ConfigWatcher.Builder<Limits> watcher() {
         return ConfigWatcher.builder(NAME, Limits.class)
-                .require(limits -> limits.min() <= limits.max(), "min is above max")
-                .clock(() -> NOON);
+                .require(limits -> limits.min() <= limits.max(), "min is above max");
     }
 
     private static ConfigUpdate limits(int min, int max) {

@@ -101,7 +101,7 @@ final class ForeignDataTest {
                 publisher.historyAsync(),
                 publisher.statusAsync(),
                 publisher.diffAsync(1, 2),
-                publisher.rollbackToAsync(3, "ana"))) {
+                publisher.publishAsync(ConfigUpdate.rollbackTo(3).by("ana")))) {
             Throwable failure = failureOf(question);
             assertThat(failure == null || failure instanceof QuorateException)
                     .as("%s", failure)

@@ -261,7 +261,7 @@ final class RolloutWitnessTest extends RecipeContract {
         pass(1);
         assertThat(await(publisher.historyAsync()).get(0).withdrawal()).isPresent();
         begin(set("size", 3));
-        await(publisher.rollbackToAsync(1, "ana"));
+        await(publisher.publishAsync(ConfigUpdate.rollbackTo(1).by("ana")));
         begin(set("size", 6));
         await(publisher.publishAsync(set("size", 7).force()));
         await(publisher.publishAsync(set("size", 8).asCanaryFor(List.of("x"))));

@@ -11,7 +11,6 @@ import io.quorate.spi.testing.VirtualEventLoop;
 import io.quorate.support.Gate;
 import io.quorate.testing.ThrowingOnce;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -31,7 +30,7 @@ final class ThrowingUserCodeTest {
         CONSTRUCTOR,
         CHANGE_LISTENER,
         REJECTION_LISTENER,
-        CLOCK,
+
         SCHEDULER
     }
 
@@ -87,15 +86,10 @@ final class ThrowingUserCodeTest {
                 at(UserCode.CODEC);
                 return codec.decode(entries);
             };
-            return ConfigWatcher.builder(NAME, throwing)
-                    .validator(limit -> {
-                        at(UserCode.VALIDATOR);
-                        return limit.max() < 0 ? List.of("max is negative") : List.of();
-                    })
-                    .clock(() -> {
-                        at(UserCode.CLOCK);
-                        return Instant.EPOCH;
-                    });
+            return ConfigWatcher.builder(NAME, throwing).validator(limit -> {
+                at(UserCode.VALIDATOR);
+                return limit.max() < 0 ? List.of("max is negative") : List.of();
+            });
         }
 
         private void at(UserCode here) {

@@ -361,9 +361,6 @@ final class UserCodeTable {
                         "ConfigWatcher.Builder.require",
                         user -> config().require(value -> user.returning(true), "a rule")),
                 new Row(
-                        "ConfigWatcher.Builder.clock",
-                        user -> follow(user, config().clock(() -> user.returning(user.now())), watcher -> {})),
-                new Row(
                         "ConfigWatcher.onChange",
                         user -> follow(user, config(), watcher -> watcher.onChange(change -> user.act()))),
                 new Row(
@@ -423,8 +420,7 @@ final class UserCodeTable {
         return List.of(
                 guarded("execute", (user, it) -> user.expectOutcome(() -> it.execute(user::stage))),
                 guarded("executeAsync", (user, it) -> user.expectOutcome(it.executeAsync(user::stage))),
-                guarded("decorateRunnable", (user, it) -> user.expectOutcome(it.decorateRunnable(user::act)::run)),
-                guarded("decorateSupplier", (user, it) -> user.expectOutcome(it.decorateSupplier(user::stage)::get)),
+                guarded("run", (user, it) -> user.expectOutcome(() -> it.run(user::act))),
                 predicate("ignoreException", (user, it) -> it.ignoreException(failure -> user.returning(false))),
                 predicate("recordException", (user, it) -> it.recordException(failure -> user.returning(true))),
                 predicate("recordResult", (user, it) -> it.recordResult(result -> user.returning(false))),
@@ -475,7 +471,8 @@ final class UserCodeTable {
             String method, BiFunction<FaultyUser, CircuitBreakerOptions.Builder, CircuitBreakerOptions.Builder> set) {
         return new Row("CircuitBreakerOptions.Builder." + method, user -> {
             CircuitBreaker breaker = breaker(user, set.apply(user, CircuitBreakerOptions.builder()));
-            assertThat(breaker.decorateSupplier(() -> "result").get()).isEqualTo("result");
+            assertThat(breaker.<String, RuntimeException>execute(() -> "result"))
+                    .isEqualTo("result");
             assertThat(breaker.executeAsync(UserCodeTable::failedCall)).isCompletedExceptionally();
             user.pass(1);
             assertThat(breaker.tryAcquirePermission()).isEmpty();

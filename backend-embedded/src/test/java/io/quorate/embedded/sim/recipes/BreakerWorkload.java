@@ -77,7 +77,7 @@ final class BreakerWorkload implements Workload {
         Instance(RecipeClient client) {
             this.client = client;
             // The simulation must not block.
-            CircuitBreaker.connect(client.quorate());
+            CircuitBreaker.connectAsync(client.quorate());
             this.breaker = CircuitBreaker.of(client.quorate(), "payments", optionsOf(client.release()));
         }
 

@@ -17,7 +17,6 @@ import io.quorate.embedded.sim.recipes.ConfigCall.Result;
 import io.quorate.recipe.Failures;
 import io.quorate.spi.Session;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -82,7 +81,6 @@ final class ConfigWorkload implements Workload {
             this.watcher = ConfigWatcher.builder(ConfigTruth.NAME, codec)
                     .publishStatus(client.release() % 2 == 0)
                     .healthCheck(this::problems)
-                    .clock(() -> Instant.ofEpochMilli(engine.now() / 1_000))
                     .start(client.quorate());
             this.publisher = client.quorate().configPublisher(ConfigTruth.NAME);
             watcher.onChange(change -> seen(change.after()));

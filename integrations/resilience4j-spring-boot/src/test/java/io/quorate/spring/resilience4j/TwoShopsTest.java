@@ -110,7 +110,7 @@ final class TwoShopsTest {
     void failuresOpenOneInstanceAndAnOverrideBoth(String name) throws InterruptedException {
         try (Quorate operator = Quorate.open(database.uri())) {
             failUntilOpen(one, name);
-            try (var reports = io.quorate.breaker.CircuitBreaker.watchAll(operator)) {
+            try (var reports = operator.admin().watchCircuitBreakers()) {
                 await().atMost(LIMIT)
                         .ignoreExceptions()
                         .untilAsserted(() -> assertThat(reports.current().get(name))

@@ -8,7 +8,7 @@ record Checkout(CircuitBreakers breakers) {
 
     String pay(Callable<String> bank) throws Exception {
         try {
-            return breakers.get("bank").execute(bank);
+            return breakers.get("bank").execute(bank::call);
         } catch (CircuitBreakerOpenException e) {
             return "Pay later";
         }

@@ -81,7 +81,7 @@ public final class LiveConfiguration {
                 System.out.println("differs  " + difference.modified());
 
                 System.out.println("         ana rolls back to what she published");
-                publisher.rollbackTo(good.revision(), "ana");
+                publisher.publish(ConfigUpdate.rollbackTo(good.revision()).by("ana"));
                 printNext(reports);
                 System.out.println("runs     " + watcher.current().value().pool());
             }

@@ -234,7 +234,7 @@ class LifecyclesTest {
             assertThat(breaker.execute(() -> "closed")).isEqualTo("closed");
             breaker.transitionTo(CircuitBreaker.State.OPEN);
             // The only part of a breaker that a test can leak. It has the same key as the client's own watch.
-            Watcher<?> breakers = CircuitBreaker.watchAll(client);
+            Watcher<?> breakers = client.admin().watchCircuitBreakers();
             breakers.await(LIMIT);
 
             overlap.countDown();

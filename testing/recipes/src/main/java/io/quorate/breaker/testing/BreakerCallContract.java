@@ -72,16 +72,14 @@ abstract class BreakerCallContract extends OneBreakerWorld {
     }
 
     @Test
-    void everyWayToCallCountsTheSame() throws Exception {
+    void everyWayToCallCountsTheSame() {
         CircuitBreaker breaker =
                 breaker(open("a"), QUICK.toBuilder().minimumNumberOfCalls(1_000).build());
         IOException failure = new IOException("down");
         IllegalStateException unchecked = new IllegalStateException("down");
 
-        assertThat(breaker.<Integer>execute(() -> 1)).isEqualTo(1);
-        assertThat(breaker.decorateCallable(() -> 2).call()).isEqualTo(2);
-        assertThat(breaker.decorateSupplier(() -> 3).get()).isEqualTo(3);
-        breaker.decorateRunnable(() -> {}).run();
+        assertThat(breaker.<Integer, RuntimeException>execute(() -> 1)).isEqualTo(1);
+        breaker.run(() -> {});
         assertThat(await(breaker.executeAsync(() -> CompletableFuture.completedFuture(4))))
                 .isEqualTo(4);
         breaker.acquirePermission().onSuccess();
@@ -89,27 +87,22 @@ abstract class BreakerCallContract extends OneBreakerWorld {
                     throw failure;
                 }))
                 .isSameAs(failure);
-        assertThatThrownBy(breaker.decorateSupplier(() -> {
-                    throw unchecked;
-                })::get)
-                .isSameAs(unchecked);
-        assertThatThrownBy(breaker.decorateRunnable(() -> {
-                    throw unchecked;
-                })::run)
-                .isSameAs(unchecked);
+        assertThatThrownBy(() -> breaker.run(() -> {
+                    throw failure;
+                }))
+                .isSameAs(failure);
         assertThat(breaker.executeAsync(() -> CompletableFuture.failedFuture(failure)))
                 .isCompletedExceptionally();
-        assertThat(breaker.decorateAsync(() -> {
-                            throw unchecked;
-                        })
-                        .get())
+        assertThat(breaker.executeAsync(() -> {
+                    throw unchecked;
+                }))
                 .isCompletedExceptionally();
         CircuitBreaker.Permission permission = breaker.acquirePermission();
         permission.onError(failure);
         permission.onSuccess();
         breaker.acquirePermission().release();
 
-        assertThat(breaker.view().window()).isEqualTo(new CircuitBreaker.CallCounts(12, 6, 0));
+        assertThat(breaker.view().window()).isEqualTo(new CircuitBreaker.CallCounts(9, 5, 0));
     }
 
     @Test
@@ -125,8 +118,8 @@ abstract class BreakerCallContract extends OneBreakerWorld {
         call(breaker, new IOException("counts as a failure"));
         call(breaker, new IllegalArgumentException("counts as a success"));
         call(breaker, new IllegalStateException("counts as nothing"));
-        assertThat(breaker.decorateSupplier(() -> "503").get()).isEqualTo("503");
-        assertThat(breaker.decorateSupplier(() -> "200").get()).isEqualTo("200");
+        assertThat(breaker.<String, RuntimeException>execute(() -> "503")).isEqualTo("503");
+        assertThat(breaker.<String, RuntimeException>execute(() -> "200")).isEqualTo("200");
 
         assertThat(breaker.view().window()).isEqualTo(new CircuitBreaker.CallCounts(4, 2, 0));
     }

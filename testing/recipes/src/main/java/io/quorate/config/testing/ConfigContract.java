@@ -408,7 +408,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
         String large = "{\"text\": \"" + "x".repeat(300 * 1024) + "\"}";
         await(publisher.publishAsync(ConfigUpdate.document(large).on(first.revision())));
         eventually(() -> watcher.current().value().equals(large), "a large document arrives");
-        await(publisher.rollbackToAsync(first.revision(), "ana"));
+        await(publisher.publishAsync(ConfigUpdate.rollbackTo(first.revision()).by("ana")));
         eventually(() -> watcher.current().value().equals("{\"max\": 1}"), "the first document is back");
         eventually(() -> status(publisher).upToDate().size() == 1, "the publisher sees the instance");
     }

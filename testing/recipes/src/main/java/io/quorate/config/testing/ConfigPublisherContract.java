@@ -102,12 +102,14 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
         await(publisher.publishAsync(
                 ConfigUpdate.create().set("max", "50").set("extra/deep", "x").remove("min")));
 
-        ConfigPublisher.Publication back = await(publisher.rollbackToAsync(good, "ana"));
+        ConfigPublisher.Publication back =
+                await(publisher.publishAsync(ConfigUpdate.rollbackTo(good).by("ana")));
 
         assertThat(back.revision()).isGreaterThan(good);
         assertThat(await(publisher.historyAsync()).get(0).comment()).contains("revision " + good);
         assertThat(await(publisher.currentAsync()).entries()).isEqualTo(content);
-        assertThatThrownBy(() -> await(publisher.rollbackToAsync(good + 5, "ana")))
+        assertThatThrownBy(() -> await(
+                        publisher.publishAsync(ConfigUpdate.rollbackTo(good + 5).by("ana"))))
                 .isInstanceOf(InvalidConfigException.class)
                 .hasMessageContaining("not kept")
                 .hasMessageContaining(Long.toString(good));
@@ -141,7 +143,7 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
 
         assertThat(publish(a, ConfigUpdate.replaceAll(entries)).isChange()).isTrue();
         assertThat(publish(a, ConfigUpdate.replaceAll(entries)))
-                .isEqualTo(new ConfigPublisher.Publication(2, false, Optional.empty()));
+                .isEqualTo(new ConfigPublisher.Publication(2, false, Optional.empty(), Optional.empty()));
         assertThat(await(a.configPublisher(NAME).currentAsync())).isEqualTo(new ConfigPublisher.Content(2, entries));
     }
 
@@ -204,7 +206,8 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
 
         await(client.context().session()).eventLoop().execute(() -> {
             refusals.add(catchThrowable(() -> publisher.publish(uniform(1, 3))));
-            refusals.add(catchThrowable(() -> publisher.rollbackTo(first.revision(), "ana")));
+            refusals.add(catchThrowable(() ->
+                    publisher.publish(ConfigUpdate.rollbackTo(first.revision()).by("ana"))));
         });
         eventually(() -> refusals.size() == 2, "both calls have returned");
 

@@ -22,8 +22,6 @@ public final class CallbackMethods {
             "Quorate.scheduledJob",
             "AtomicValue.of",
             "Watcher.await",
-            "CircuitBreaker.decorateAsync",
-            "CircuitBreaker.decorateCallable",
             // The builder calls it, before a breaker exists.
             "CircuitBreakerOptions.Builder.waitIntervalFunctionInOpenState",
             "GuardedBackendOptions.Builder.circuit",

@@ -232,10 +232,10 @@ final class HandleTable {
                                 "state",
                                 "view",
                                 "execute",
+                                "run",
                                 "executeAsync",
                                 "tryAcquirePermission",
                                 "acquirePermission")
-                        .reads("decorateCallable", "decorateSupplier", "decorateRunnable", "decorateAsync")
                         .onChange(
                                 (breaker, listener) -> breaker.onChange(change -> listener.run()),
                                 (breaker, setup) -> setup.await(breaker.overrideAsync(forcedOpen))));

@@ -10,7 +10,6 @@ import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
-import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.config.ConfigSnapshot.Origin;
 import io.quorate.config.ConfigUpdate;
@@ -247,7 +246,7 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
 
     /** Starts an instance that runs until the first publish, and waits until a publisher can see it. */
     private static CompletableFuture<Runnable> runInstance(Quorate rival, String name) {
-        Watcher<SortedMap<String, List<Instance>>> instances = ConfigPublisher.watchAllInstances(rival);
+        Watcher<SortedMap<String, List<Instance>>> instances = rival.admin().watchConfigInstances();
         ConfigWatcher<ConfigEntries> watcher =
                 ConfigWatcher.builder(name, ConfigCodec.raw()).start(rival);
         watcher.awaitAsync(snapshot -> snapshot.revision() > 0 && snapshot.origin() == Origin.BACKEND)
@@ -274,7 +273,7 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
     }
 
     private static CompletableFuture<Object> overrideBreaker(Quorate client, String name) {
-        CircuitBreaker.connect(client);
+        CircuitBreaker.connectAsync(client);
         CircuitBreaker breaker = client.circuitBreaker(name);
         CompletableFuture<Object> changed = new CompletableFuture<>();
         breaker.onChange(change -> change.override().ifPresent(changed::complete));
