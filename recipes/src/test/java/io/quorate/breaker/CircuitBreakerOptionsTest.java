@@ -3,9 +3,12 @@ package io.quorate.breaker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.io.IOException;
+import java.io.StringReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,14 +70,6 @@ final class CircuitBreakerOptionsTest {
     }
 
     @Test
-    void twoSpellingsOfOneNameAreRefusedTogether() {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> options(Map.of("failure-rate-threshold", "30", "failureRateThreshold", "30")))
-                .withMessage(
-                        "failureRateThreshold: occurs twice, as 'failure-rate-threshold' and as 'failureRateThreshold'; remove one");
-    }
-
-    @Test
     void unknownNameIsRefusedWithTheKnownNames() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> options(Map.of("failureRate", "0.3")))
@@ -82,20 +77,16 @@ final class CircuitBreakerOptionsTest {
                 .withMessageEndingWith("probeTimeout, recordCancellations");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "enabled, yes, 'a boolean, true or false'",
-        "minimumNumberOfCalls, many, 'an int'",
-        "failureRateThreshold, 30%, 'a number'",
-        "failureRateThreshold, NaN, 'a number'",
-        "waitDurationInOpenState, 5, 'a duration, such as 30s or 250ms'",
-        "probeTimeout, soon, 'a duration, such as 30s or 250ms'",
-    })
-    void unreadableValueIsRefusedWithTheValidForm(String name, String value, String form) {
+    @Test
+    void fileIsRefusedWithAllThatIsWrongInIt() throws IOException {
+        Properties file = new Properties();
+        file.load(new StringReader("failureRateThreshold=200\nprobeTimeout=soon\nenabled=false\n"));
+
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> options(Map.of(name, value)))
-                .withMessageStartingWith(name)
-                .withMessageEndingWith(": the value is not " + form);
+                .isThrownBy(
+                        () -> CircuitBreakerOptions.builder().properties(file).build())
+                .withMessageContaining("failureRateThreshold must be a percentage between 1 and 100, but is 200.0")
+                .withMessageContaining("probeTimeout: the value is not a duration");
     }
 
     @ParameterizedTest

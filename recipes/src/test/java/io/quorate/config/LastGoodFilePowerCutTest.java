@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The power fails at each step of writing the last good file. The next start finds the old file or the new one,
@@ -19,47 +21,29 @@ import org.junit.jupiter.api.io.TempDir;
 final class LastGoodFilePowerCutTest {
 
     private static final int SEEDS = 20;
-    private static final int MORE_STEPS_THAN_A_WRITE_HAS = 40;
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
     Path directory;
 
-    @Test
-    void cutDuringTheFirstWriteLeavesNothingOrAll() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void cutDuringAWriteLeavesTheOldFileOrTheNewOne(boolean hasOldFile) throws IOException {
+        Optional<ConfigPublisher.Content> old = Optional.of(content(1)).filter(any -> hasOldFile);
+        Optional<ConfigPublisher.Content> next = Optional.of(content(2));
         for (long seed = 0; seed < SEEDS; seed++) {
-            for (int steps = 0; steps < MORE_STEPS_THAN_A_WRITE_HAS; steps++) {
+            boolean isWritten = false;
+            for (int steps = 0; !isWritten; steps++) {
                 PowerCutDisk disk = new PowerCutDisk(new SplittableRandom(seed));
-                boolean written = isWritten(disk, content(1), steps);
+                if (hasOldFile) {
+                    new LastGoodConfig(disk.path("shop"), "shop", "staging").write(content(1));
+                }
 
-                Optional<ConfigPublisher.Content> found = restart(disk, "first-" + seed + "-" + steps);
-                assertThat(found).as("seed %d, step %d", seed, steps).isIn(Optional.empty(), Optional.of(content(1)));
-                assertThat(found.isPresent() || !written)
-                        .as("a write that returned is durable; seed %d", seed)
-                        .isTrue();
-            }
-        }
-    }
+                isWritten = isWritten(disk, content(2), steps);
 
-    @Test
-    void cutDuringALaterWriteLeavesTheOldFileOrTheNewOne() throws IOException {
-        for (long seed = 0; seed < SEEDS; seed++) {
-            for (int steps = 0; steps < MORE_STEPS_THAN_A_WRITE_HAS; steps++) {
-                PowerCutDisk disk = new PowerCutDisk(new SplittableRandom(seed));
-                new LastGoodConfig(disk.path("shop"), "shop", "staging").write(content(1));
-                boolean written = isWritten(disk, content(2), steps);
-
-                Optional<ConfigPublisher.Content> found = restart(disk, "later-" + seed + "-" + steps);
-                assertThat(found)
+                assertThat(restart(disk, seed + "-" + steps))
                         .as("seed %d, step %d", seed, steps)
-                        .isIn(
-                                written
-                                        ? Stream.of(content(2))
-                                                .map(Optional::of)
-                                                .toList()
-                                        : Stream.of(content(1), content(2))
-                                                .map(Optional::of)
-                                                .toList());
+                        .isIn(isWritten ? List.of(next) : List.of(old, next));
             }
         }
     }

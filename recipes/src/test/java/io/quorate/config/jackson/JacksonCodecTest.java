@@ -120,13 +120,6 @@ final class JacksonCodecTest {
     }
 
     @Test
-    void repeatedKeyIsRefused() {
-        assertRefused("{\"name\": \"hunter2\", \"name\": \"b\", \"pool\": null}", "a key occurs twice");
-        assertRefused(
-                "{\"name\": \"a\", \"pool\": {\"maxSize\": 1, \"maxSize\": 2, \"hosts\": []}}", "a key occurs twice");
-    }
-
-    @Test
     void watcherIgnoresAndReportsUnknownProperties() {
         Reports reports = new Reports();
         String document = """

@@ -8,6 +8,7 @@ import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.ModelFixture;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * Answers that come in a later state than they were asked for lie: they are good while the backend is down, and bad
  * once it is healthy. The guard must not believe them.
  */
+@Gate
 final class GuardedBackendLateAnswersTest {
 
     private static final int SEEDS = 60;

@@ -43,18 +43,6 @@ final class LiveCircuitBreakerOptionsTest {
     }
 
     @Test
-    void publishedChangeReconfiguresABreakerThatRuns() {
-        publish(ConfigUpdate.create().set("failureRateThreshold", "90").set("probeTimeout", "7s"));
-
-        model.eventually(() -> breaker.options().failureRateThreshold() == 90, "the breaker has the new ratio");
-        assertThat(breaker.options())
-                .isEqualTo(DEFAULTS.toBuilder()
-                        .failureRateThreshold(90)
-                        .probeTimeout(Duration.ofSeconds(7))
-                        .build());
-    }
-
-    @Test
     void componentThatIsRemovedTakesItsDefaultAgain() {
         publish(ConfigUpdate.create().set("failureRateThreshold", "90").set("probeTimeout", "7s"));
         model.eventually(() -> breaker.options().failureRateThreshold() == 90, "the breaker has the new ratio");

@@ -1,5 +1,6 @@
 package io.quorate.breaker;
 
+import io.quorate.breaker.testing.BreakerCallContract;
 import io.quorate.breaker.testing.CircuitBreakerContract;
 import io.quorate.breaker.testing.GuardedBackendContract;
 import io.quorate.testing.OnModel;
@@ -10,6 +11,9 @@ final class ModelCircuitBreakerContractTest {
 
     @Nested
     final class CircuitBreakerSuite extends CircuitBreakerContract implements OnModel {}
+
+    @Nested
+    final class BreakerCallSuite extends BreakerCallContract implements OnModel {}
 
     @Nested
     final class GuardedBackendSuite extends GuardedBackendContract implements OnModel {}

@@ -10,9 +10,6 @@ import io.quorate.config.ConfigPublisher.Content;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.config.ConfigSnapshot.Origin;
 import io.quorate.spi.Session;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import io.quorate.testing.RecipeContract;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,26 +28,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks, canaries and starts in virtual time, with silent instances, competing publishers and odd histories. */
 @ParameterizedClass
 @MethodSource("io.quorate.support.Seeds#ofContracts")
-final class ConfigCheckTest extends RecipeContract {
-
-    private static final String NAME = "shop";
+final class ConfigCheckTest extends ConfigModel {
 
     record Limits(
             @DefaultValue("1") int min, @DefaultValue("10") int max) {}
 
-    private final ModelFixture model;
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
     @SuppressWarnings("NullAway.Init")
     private ConfigPublisher publisher;
 
     ConfigCheckTest(long seed) {
-        this.model = new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
-    }
-
-    @Override
-    public BackendFixture newFixture() {
-        return model;
+        super(seed);
     }
 
     @AfterEach
@@ -85,7 +74,7 @@ final class ConfigCheckTest extends RecipeContract {
     void checkEndsWithTheSessionOfASilentInstance() {
         startHanging("a");
         CompletableFuture<ConfigCheck> check = publisher.checkAsync(max(5).checkWithin(Duration.ofHours(1)));
-        settle();
+        pass(1);
         assertThat(check).isNotDone();
 
         model.expire(session(clients().get(1)));
@@ -97,7 +86,7 @@ final class ConfigCheckTest extends RecipeContract {
     void instanceAnswersOnItsNextSession() {
         start("a");
         model.expire(session(clients().get(1)));
-        model.time().advance(Duration.ofSeconds(30));
+        pass(30);
 
         assertThatThrownBy(() -> publish(max(0))).isInstanceOf(ConfigRefusedException.class);
     }
@@ -108,7 +97,7 @@ final class ConfigCheckTest extends RecipeContract {
 
         var first = publisher.publishAsync(max(4));
         var second = publisher.publishAsync(ConfigUpdate.create().set("min", "6"));
-        settle();
+        pass(1);
 
         assertThat(List.of(first.isCompletedExceptionally(), second.isCompletedExceptionally()))
                 .containsExactlyInAnyOrder(true, false);
@@ -207,7 +196,7 @@ final class ConfigCheckTest extends RecipeContract {
 
         assertThat(onCanary()).containsExactlyInAnyOrder("a1", "b");
         await(publisher.withdrawCanaryAsync());
-        settle();
+        pass(1);
         assertThat(await(publisher.statusAsync()).upToDate()).hasSize(5);
     }
 
@@ -237,7 +226,7 @@ final class ConfigCheckTest extends RecipeContract {
         assertThat(await(publisher.statusAsync()).refusing()).hasSize(1);
 
         await(publisher.withdrawCanaryAsync());
-        settle();
+        pass(1);
 
         assertThat(await(publisher.statusAsync()).refusing()).isEmpty();
         assertThat(watcher.current()).isSameAs(first);
@@ -277,7 +266,7 @@ final class ConfigCheckTest extends RecipeContract {
         ConfigWatcher<Limits> watcher = start("a");
         startHanging("b");
         var waiting = publisher.publishAsync(max(6));
-        settle();
+        pass(1);
 
         publish(max(5).asCanaryFor(List.of("a")));
 
@@ -314,7 +303,7 @@ final class ConfigCheckTest extends RecipeContract {
                 .contains("4");
 
         await(publisher.withdrawCanaryAsync());
-        settle();
+        pass(1);
 
         assertThat(watcher.current().value().max()).isEqualTo(4);
     }
@@ -415,10 +404,10 @@ final class ConfigCheckTest extends RecipeContract {
     void secondAttemptDoesNotWaitForASilentInstanceAgain() {
         startHanging("a");
         var waiting = publisher.publishAsync(max(5).checkWithin(Duration.ofSeconds(10)));
-        settle();
+        pass(1);
 
         publish(max(6).force());
-        model.time().advance(Duration.ofSeconds(10));
+        pass(10);
 
         assertThat(waiting).isCompleted();
     }
@@ -430,9 +419,9 @@ final class ConfigCheckTest extends RecipeContract {
         Session session = session(clients().get(1));
 
         model.cut(session);
-        settle();
+        pass(1);
         model.restore(session);
-        model.time().advance(Duration.ofSeconds(30));
+        pass(30);
 
         assertThat(watcher.current().origin()).isEqualTo(Origin.CANARY);
     }
@@ -445,7 +434,7 @@ final class ConfigCheckTest extends RecipeContract {
         publish(max(6).asCanaryForPercent(1).force());
 
         await(publisher.deleteAsync(true));
-        settle();
+        pass(1);
 
         assertThat(watcher.current().value().max()).isEqualTo(4);
     }
@@ -495,9 +484,9 @@ final class ConfigCheckTest extends RecipeContract {
         publish(max(5).asCanaryForPercent(1));
 
         watcher.close();
-        settle();
+        pass(1);
         assertThat(checks.getAndSet(0)).isPositive();
-        model.time().advance(Duration.ofSeconds(5));
+        pass(5);
 
         assertThat(checks).hasValue(0);
     }
@@ -520,10 +509,10 @@ final class ConfigCheckTest extends RecipeContract {
         model.cut(old);
         model.expire(old);
         model.restore(old);
-        settle();
+        pass(1);
 
         publish(max(5).asCanaryForPercent(1));
-        model.time().advance(Duration.ofSeconds(30));
+        pass(30);
 
         assertThat(watcher.current().origin()).isEqualTo(Origin.CANARY);
         assertThat(await(publisher.statusAsync()).instances().get(0).origin()).contains(Origin.CANARY);
@@ -538,7 +527,7 @@ final class ConfigCheckTest extends RecipeContract {
         publish(max(5).force());
 
         isUp.set(true);
-        model.time().advance(Duration.ofSeconds(3));
+        pass(3);
 
         assertThat(watcher.current().revision()).isEqualTo(1);
     }
@@ -547,10 +536,6 @@ final class ConfigCheckTest extends RecipeContract {
         return await(publisher.statusAsync()).onCanary().stream()
                 .map(ConfigPublisher.Status.Instance::owner)
                 .toList();
-    }
-
-    private static ConfigUpdate max(int value) {
-        return ConfigUpdate.create().set("max", "" + value);
     }
 
     private static ConfigWatcher.Builder<Limits> watcher() {
@@ -564,7 +549,7 @@ final class ConfigCheckTest extends RecipeContract {
 
     private ConfigWatcher<Limits> start(String owner, ConfigWatcher.Builder<Limits> builder) {
         ConfigWatcher<Limits> watcher = builder.start(open(owner));
-        settle();
+        pass(1);
         return watcher;
     }
 
@@ -582,17 +567,13 @@ final class ConfigCheckTest extends RecipeContract {
                     }
                 }));
         watcher().start(client);
-        settle();
+        pass(1);
         hangs.set(true);
     }
 
     private ConfigPublisher.Publication publish(ConfigUpdate update) {
         ConfigPublisher.Publication publication = await(publisher.publishAsync(update));
-        settle();
+        pass(1);
         return publication;
-    }
-
-    private void settle() {
-        model.time().advance(Duration.ofSeconds(1));
     }
 }

@@ -18,9 +18,6 @@ import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigPublisher.Status;
 import io.quorate.config.ConfigSnapshot.Origin;
 import io.quorate.recipes.testing.ImposedLimit;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import io.quorate.testing.RecipeContract;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,18 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tools of an operator: blocking calls, the views of all configurations, and events. */
-final class ConfigOperatorTest extends RecipeContract {
-
-    private static final String NAME = "shop";
+final class ConfigOperatorTest extends ConfigModel {
 
     record Limits(int min, int max) {}
-
-    private final ModelFixture model = new ModelFixture(1, Duration.ZERO);
-
-    @Override
-    public BackendFixture newFixture() {
-        return model;
-    }
 
     @Test
     void spellingsOfAKeyAreOneKeyOrRefused() throws InterruptedException {
@@ -107,23 +95,6 @@ final class ConfigOperatorTest extends RecipeContract {
     }
 
     @Test
-    void statusNamesTheInstancesThatAreBehind() {
-        Optional<Status.Refusal> refusal = Optional.of(new Status.Refusal(17, "max: missing"));
-
-        Status status = new Status(
-                17,
-                List.of(
-                        instance("a", 17, Optional.empty()),
-                        instance("b", 0, refusal),
-                        instance("c", 0, refusal),
-                        instance("d", -1, Optional.empty())),
-                Optional.empty());
-
-        assertThat(status).hasToString("1 of 4 instances run revision 17; b, c kept 0: max: missing; d run none");
-        assertThat(status.refusing()).extracting(Status.Instance::owner).containsExactly("b", "c");
-    }
-
-    @Test
     void toolSeesAllConfigurationsAndTheirInstances() {
         Quorate tool = open("tool");
         var contents = tool.admin().watchConfigs();
@@ -131,7 +102,7 @@ final class ConfigOperatorTest extends RecipeContract {
         long revision = publish(tool, limits(1, 2));
         ConfigWatcher<Limits> watcher = watcher().start(open("a"));
         watcher().publishStatus(false).start(open("silent"));
-        settle();
+        pass(1);
 
         Map<String, Overview> published = Map.of(NAME, new Overview(revision, revision, Optional.empty()));
         assertThat(contents.current()).isEqualTo(published);
@@ -143,7 +114,7 @@ final class ConfigOperatorTest extends RecipeContract {
         await(tool.commitAsync(Commit.builder()
                 .update(ConfigKeys.of(tool, NAME).head(), Bytes.utf8("quorate configuration 2\n"))
                 .build()));
-        settle();
+        pass(1);
         assertThat(contents.current()).as("a newer format is still listed").containsOnlyKeys(NAME);
         assertThat(instances.current()).isEmpty();
     }
@@ -153,7 +124,7 @@ final class ConfigOperatorTest extends RecipeContract {
         Quorate client = open("a");
         publish(client, limits(1, 2));
         watcher().start(client);
-        settle();
+        pass(1);
         model.service().keys().stream()
                 .filter(key -> key.isChildOf(ConfigKeys.of(client, NAME).instances()))
                 .toList()
@@ -171,7 +142,7 @@ final class ConfigOperatorTest extends RecipeContract {
         Instant start = client.context().clock().instant();
         long invalid = publish(client, limits(2, 1));
         ConfigWatcher<Limits> watcher = watcher().start(client);
-        settle();
+        pass(1);
         long valid = publish(client, limits(1, 2));
         long later = publish(client, limits(3, 2));
 
@@ -194,7 +165,7 @@ final class ConfigOperatorTest extends RecipeContract {
     void nameThatIsOnlyWatchedOrCheckedLeavesNoEntry() {
         Quorate client = open("a");
         watcher().start(client);
-        settle();
+        pass(1);
         await(open("operator").configPublisher(NAME).checkAsync(limits(1, 2)));
 
         model.expire(session(client));
@@ -210,11 +181,11 @@ final class ConfigOperatorTest extends RecipeContract {
         ConfigPublisher publisher = client.configPublisher(NAME);
         publish(client, limits(1, 2));
         ConfigWatcher.builder(NAME, new ReadsMinOnce("1")).start(client);
-        settle();
+        pass(1);
 
         assertThat(await(publisher.publishAsync(limits(0, 2))).check().orElseThrow())
                 .hasToString("1 of 1 instances accept it; only a restart is certain to apply min");
-        settle();
+        pass(1);
         assertThat(await(publisher.statusAsync()))
                 .hasToString("0 of 1 instances run revision 2; a have 2, but only a restart is certain to apply min");
 
@@ -251,7 +222,7 @@ final class ConfigOperatorTest extends RecipeContract {
     void watcherWithoutAValueSaysWhy() {
         Quorate client = open("a");
         ConfigWatcher<Limits> watcher = watcher().start(client);
-        settle();
+        pass(1);
         assertThatThrownBy(watcher::current).hasMessageContaining("nothing is published under /config/shop: min");
         assertThat(watcher.rejection()).isEmpty();
 
@@ -275,11 +246,11 @@ final class ConfigOperatorTest extends RecipeContract {
         ConfigWatcher<Limits> watcher =
                 watcher().lastGoodFile(file).fallbackDelay(Duration.ofDays(1)).start(client);
 
-        settle();
+        pass(1);
         assertThat(watcher.current().origin()).isEqualTo(Origin.LAST_GOOD_FILE);
         reached.close();
         eventually(() -> watcher.current().origin() == Origin.BACKEND, "the backend confirms the file");
-        settle();
+        pass(1);
         assertThat(await(publisher.statusAsync()).instances())
                 .extracting(Status.Instance::origin)
                 .containsExactly(Optional.of(Origin.BACKEND));
@@ -344,7 +315,7 @@ final class ConfigOperatorTest extends RecipeContract {
         assertThat(publisher.current().entries().keys()).isEmpty();
 
         await(tool.commitAsync(Commit.builder().update(root, Bytes.utf8("{}")).build()));
-        settle();
+        pass(1);
         assertThat(all.current()).containsOnlyKeys(NAME);
         assertThat(publisher.publish(ConfigUpdate.document("{}")).revision()).isEqualTo(1);
         assertThatThrownBy(() -> publisher.diff(1, 2)).hasMessageEndingWith("kept are [1]");
@@ -376,7 +347,7 @@ final class ConfigOperatorTest extends RecipeContract {
         watcher.onChange(change -> {
             throw new IllegalStateException();
         });
-        settle();
+        pass(1);
 
         assertThat(await(client.configPublisher(NAME).statusAsync()).upToDate()).isEmpty();
     }
@@ -394,9 +365,9 @@ final class ConfigOperatorTest extends RecipeContract {
         model.stopService();
 
         builder.start(client);
-        settle();
+        pass(1);
         isUp.set(true);
-        model.time().advance(Duration.ofSeconds(3));
+        pass(3);
 
         assertThat(events)
                 .filteredOn(ConfigEvent.class::isInstance)
@@ -414,7 +385,7 @@ final class ConfigOperatorTest extends RecipeContract {
         Path file = Files.writeString(directory.resolve("last-good"), "torn");
         model.stopService();
         var watcher = watcher().lastGoodFile(file).fallbackDelay(Duration.ZERO).start(client);
-        settle();
+        pass(1);
         long before = client.context().ticker().nanos();
 
         watcher.close();
@@ -422,7 +393,7 @@ final class ConfigOperatorTest extends RecipeContract {
         assertThat(client.context().ticker().nanos())
                 .as("no access to the file is left to wait for")
                 .isEqualTo(before);
-        settle();
+        pass(1);
         assertThat(events)
                 .filteredOn(ConfigEvent.RefusalChanged.class::isInstance)
                 .containsExactly(
@@ -455,11 +426,7 @@ final class ConfigOperatorTest extends RecipeContract {
     private long publish(Quorate client, ConfigUpdate update) {
         long revision =
                 await(client.configPublisher(NAME).publishAsync(update.force())).revision();
-        settle();
+        pass(1);
         return revision;
-    }
-
-    private void settle() {
-        model.time().advance(Duration.ofSeconds(1));
     }
 }

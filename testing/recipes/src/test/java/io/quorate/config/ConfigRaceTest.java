@@ -14,10 +14,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.config.ConfigWatcher.Rejection;
 import io.quorate.spi.Session;
 import io.quorate.spi.Watch;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.AlteredBackend;
-import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,9 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One request of a publisher or a watcher is late, and an operator changes the configuration meanwhile. */
 @SuppressWarnings("NullAway.Init")
-final class ConfigRaceTest extends RecipeContract {
+final class ConfigRaceTest extends ConfigModel {
 
-    private static final String NAME = "shop";
     private static final Key ROOT = Key.of("/config/shop");
     private static final String REVISIONS = "/config-revisions/shop/";
     private static final Rollout PLAN = Rollout.inSteps("1").bake(Duration.ofSeconds(5));
@@ -47,18 +43,12 @@ final class ConfigRaceTest extends RecipeContract {
     /** Holds a request until {@code gate} completes, and fails it if that fails. */
     private record Delay(String method, String argument, CompletableFuture<Boolean> gate) {}
 
-    private final ModelFixture model = new ModelFixture(1, Duration.ZERO);
     private final Queue<Delay> delays = new ArrayDeque<>();
     private final List<Integer> seen = new ArrayList<>();
     private ConfigPublisher operator;
     private Quorate slowClient;
     private ConfigPublisher slow;
     private boolean watchesAreSilent;
-
-    @Override
-    public BackendFixture newFixture() {
-        return model;
-    }
 
     @BeforeEach
     void openClients() {
@@ -425,13 +415,5 @@ final class ConfigRaceTest extends RecipeContract {
         pass(1);
         await(operator.publishAsync(update));
         pass(1);
-    }
-
-    private static ConfigUpdate max(int value) {
-        return ConfigUpdate.create().set("max", "" + value);
-    }
-
-    private void pass(int seconds) {
-        model.time().advance(Duration.ofSeconds(seconds));
     }
 }

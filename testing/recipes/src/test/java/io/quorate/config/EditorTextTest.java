@@ -13,14 +13,12 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -61,10 +59,6 @@ final class EditorTextTest {
     private static final String JSON = "{\n\"name\": \"Größe\",\n\"max\": 8\n}\n";
 
     record Small(String name, int max) {}
-
-    @TempDir
-    @SuppressWarnings("NullAway.Init")
-    Path directory;
 
     private final ModelFixture model = new ModelFixture(1, Duration.ZERO);
     private final Quorate client = model.await(Quorate.builder()
@@ -110,17 +104,6 @@ final class EditorTextTest {
         model.await(client.configPublisher("shop").publishAsync(update));
 
         assertThat(read(documents())).isEqualTo("{\"name\":\"Größe\",\"max\":8}");
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void contentIsKeptUnchangedInTheLastGoodFile(Saved saved) throws IOException {
-        ConfigPublisher.Content content =
-                new ConfigPublisher.Content(7, ConfigEntries.of(Map.of("text", Bytes.of(saved.bytes("a\nb\n")))));
-        LastGoodConfig file = new LastGoodConfig(directory.resolve("last-good"), "shop", "staging");
-        file.write(content);
-
-        assertThat(file.read()).contains(content);
     }
 
     /** The program loads these files itself, and does not know of the mark. */

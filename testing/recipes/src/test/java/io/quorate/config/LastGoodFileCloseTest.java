@@ -8,9 +8,6 @@ import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.spi.EventLoop;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import io.quorate.testing.RecipeContract;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,14 +23,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Closing ends all access to the last good file of a configuration or a service. */
 @SuppressWarnings("NullAway.Init")
-final class LastGoodFileCloseTest extends RecipeContract {
+final class LastGoodFileCloseTest extends ConfigModel {
 
-    private static final String NAME = "shop";
     private static final Duration MOMENT = Duration.ofMillis(100);
 
     record Limit(int max) {}
-
-    private final ModelFixture model = new ModelFixture(1, Duration.ZERO);
 
     /** The test runs the callbacks itself, so that it can let time pass in the middle of one. */
     private final Queue<Runnable> callbacks = new ArrayDeque<>();
@@ -42,11 +36,6 @@ final class LastGoodFileCloseTest extends RecipeContract {
 
     @TempDir
     Path directory;
-
-    @Override
-    public BackendFixture newFixture() {
-        return model;
-    }
 
     @BeforeEach
     void publishAndRegister() {

@@ -7,10 +7,7 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.spi.Backend;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.AlteredBackend;
-import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,14 +24,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * A publisher whose link stalls at each of its requests in turn, while its caller gives up and another one publishes.
  */
-final class LatePublishTest extends RecipeContract {
+final class LatePublishTest extends ConfigModel {
 
-    private static final String NAME = "shop";
     private static final Set<String> REQUESTS = Set.of("commit", "get", "list", "snapshot");
 
     record Limit(int max) {}
-
-    private final ModelFixture model = new ModelFixture(1, Duration.ofMillis(1));
 
     /** The requests that the link holds. They arrive when it returns, even if they were cancelled. */
     private final List<Runnable> held = new ArrayList<>();
@@ -42,9 +36,8 @@ final class LatePublishTest extends RecipeContract {
     private boolean hasReturned;
     private int requests;
 
-    @Override
-    public BackendFixture newFixture() {
-        return model;
+    LatePublishTest() {
+        super(1, Duration.ofMillis(1));
     }
 
     /** A publish sends four reads, its candidate, and its commit. */
@@ -68,7 +61,7 @@ final class LatePublishTest extends RecipeContract {
             await(other.publishAsync(max(30)));
         }
         restoreLink();
-        model.time().advance(Duration.ofSeconds(30));
+        pass(30);
 
         // Only the commit may still arrive, and the caller has been told so.
         boolean wasSent = stalledRequest == 6;
@@ -82,11 +75,11 @@ final class LatePublishTest extends RecipeContract {
         ConfigPublisher other = open("b").configPublisher(NAME);
         await(other.publishAsync(max(10)));
         CompletableFuture<?> publish = stallingAt(1).publishAsync(max(20));
-        model.time().advance(Duration.ofSeconds(1));
+        pass(1);
 
         publish.cancel(false);
         restoreLink();
-        model.time().advance(Duration.ofSeconds(30));
+        pass(30);
 
         assertThat(await(other.currentAsync()).revision()).isEqualTo(1);
     }
@@ -114,9 +107,5 @@ final class LatePublishTest extends RecipeContract {
             }
         }));
         return reply;
-    }
-
-    private static ConfigUpdate max(int value) {
-        return ConfigUpdate.create().set("max", "" + value);
     }
 }

@@ -10,10 +10,7 @@ import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
 import io.quorate.support.Full;
-import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollouts in virtual time, on instances whose requests fail at random. */
-final class RolloutErrorRateTest extends RecipeContract {
+final class RolloutErrorRateTest extends ConfigModel {
 
-    private static final String NAME = "shop";
     private static final int TICKS_PER_SECOND = 5;
 
     /** The value decides which share of the requests fails. */
@@ -58,7 +54,6 @@ final class RolloutErrorRateTest extends RecipeContract {
         }
     }
 
-    private final ModelFixture model = new ModelFixture(1, Duration.ofMillis(3));
     private final Random random = new Random(1);
     private final List<Quorate> hosts = new ArrayList<>();
     private final List<Shop> shops = new ArrayList<>();
@@ -68,9 +63,8 @@ final class RolloutErrorRateTest extends RecipeContract {
     @SuppressWarnings("NullAway.Init")
     private ConfigPublisher publisher;
 
-    @Override
-    public BackendFixture newFixture() {
-        return model;
+    RolloutErrorRateTest() {
+        super(1, Duration.ofMillis(3));
     }
 
     @BeforeEach
@@ -264,7 +258,7 @@ final class RolloutErrorRateTest extends RecipeContract {
             }
             shops.add(new Shop(hosts.get(i)));
             shops.get(i).requestsPerTick = requestsPerTick;
-            model.time().advance(Duration.ofSeconds(1));
+            pass(1);
         }
     }
 

@@ -14,9 +14,6 @@ import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,9 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Rollouts in virtual time, with each way in which an instance or the publisher can fail. */
 @ParameterizedClass
 @MethodSource("io.quorate.support.Seeds#ofContracts")
-final class RolloutTest extends RecipeContract {
+final class RolloutTest extends ConfigModel {
 
-    private static final String NAME = "shop";
     private static final int OLD = 5;
     private static final int NEW = 6;
 
@@ -97,7 +93,6 @@ final class RolloutTest extends RecipeContract {
         }
     }
 
-    private final ModelFixture model;
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
     private final List<Shop> shops = new ArrayList<>();
     private final List<String> progress = new ArrayList<>();
@@ -111,12 +106,7 @@ final class RolloutTest extends RecipeContract {
     private ConfigPublisher operator;
 
     RolloutTest(long seed) {
-        this.model = new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
-    }
-
-    @Override
-    public BackendFixture newFixture() {
-        return model;
+        super(seed);
     }
 
     @BeforeEach
@@ -501,13 +491,5 @@ final class RolloutTest extends RecipeContract {
 
     private List<Integer> values() {
         return shops.stream().map(shop -> shop.watcher.current().value().max()).toList();
-    }
-
-    private static ConfigUpdate max(int value) {
-        return ConfigUpdate.create().set("max", "" + value);
-    }
-
-    private void pass(int seconds) {
-        model.time().advance(Duration.ofSeconds(seconds));
     }
 }

@@ -8,9 +8,6 @@ import io.quorate.Quorate;
 import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigPublisher.Revision;
 import io.quorate.config.ConfigPublisher.Status.Instance;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,9 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The instances that a rollout chooses and replaces, and its trace in the history, in virtual time. */
 @ParameterizedClass
 @MethodSource("io.quorate.support.Seeds#ofContracts")
-final class RolloutWitnessTest extends RecipeContract {
-
-    private static final String NAME = "shop";
+final class RolloutWitnessTest extends ConfigModel {
 
     record Orders(@DefaultValue("1") int size) {}
 
@@ -65,7 +60,6 @@ final class RolloutWitnessTest extends RecipeContract {
 
     private record Running(Quorate client, ConfigWatcher<?> watcher) {}
 
-    private final ModelFixture model;
     private final Map<String, Running> running = new HashMap<>();
     private final List<String> progress = new ArrayList<>();
     private final Rollout plan =
@@ -75,12 +69,7 @@ final class RolloutWitnessTest extends RecipeContract {
     private ConfigPublisher publisher;
 
     RolloutWitnessTest(long seed) {
-        this.model = new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
-    }
-
-    @Override
-    public BackendFixture newFixture() {
-        return model;
+        super(seed);
     }
 
     @BeforeEach
@@ -334,9 +323,5 @@ final class RolloutWitnessTest extends RecipeContract {
 
     private static ConfigUpdate set(String key, int value) {
         return ConfigUpdate.create().set(key, "" + value);
-    }
-
-    private void pass(int seconds) {
-        model.time().advance(Duration.ofSeconds(seconds));
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.InvalidKeyException;
 import io.quorate.Quorate;
-import io.quorate.SessionClosedException;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOpenException;
 import io.quorate.breaker.CircuitBreakerOptions;
@@ -18,8 +17,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Contract of the calls, options and listeners of one instance. Part of {@link CircuitBreakerContract}. */
-abstract class BreakerCallContract extends OneBreakerWorld {
+/**
+ * Contract of the calls, options and listeners of one instance. They do not depend on the backend, so only the model
+ * runs it.
+ */
+public abstract class BreakerCallContract extends OneBreakerWorld {
 
     @Test
     void rejectedCallIsNotMadeAndGivesTheReason() {
@@ -54,21 +56,6 @@ abstract class BreakerCallContract extends OneBreakerWorld {
 
         breaker.reconfigure(QUICK);
         recover(breaker);
-    }
-
-    @Test
-    void breakerOfAClosedClientRefusesOverrides() {
-        Quorate client = open("a");
-        CircuitBreaker breaker = breaker(client, LASTING);
-        CircuitBreaker.ManualOverride override = CircuitBreaker.ManualOverride.disabled("a test", Duration.ofHours(1));
-
-        await(client.closeAsync());
-
-        assertThatThrownBy(() -> breaker.override(override)).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(breaker::clearOverride).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(() -> await(breaker.overrideAsync(override))).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(() -> breaker.onChange(change -> {})).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(() -> client.circuitBreaker(NAME)).isInstanceOf(SessionClosedException.class);
     }
 
     @Test
@@ -181,16 +168,6 @@ abstract class BreakerCallContract extends OneBreakerWorld {
                 .ignoreException(failure -> !status.equals(failure.getMessage()))
                 .recordResult(status::equals)
                 .build();
-    }
-
-    @Test
-    void closedClientRefusesANewBreaker() {
-        Quorate client = open("a");
-        client.closeAsync();
-
-        assertThatThrownBy(() -> CircuitBreaker.of(client, NAME, QUICK))
-                .isInstanceOf(SessionClosedException.class)
-                .hasMessageContaining("open another");
     }
 
     @Test

@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract of shared circuit breakers, for every backend. This class checks what the instances share. Its superclass
- * checks the calls of one instance.
+ * Contract of shared circuit breakers, for every backend. It checks what the instances share.
+ * {@link BreakerCallContract} checks the calls of one instance.
  *
  * <p>A backend's test module extends this class and supplies a fixture.
  */
-public abstract class CircuitBreakerContract extends BreakerCallContract {
+public abstract class CircuitBreakerContract extends OneBreakerWorld {
 
     private static final ManualOverride MAINTENANCE = ManualOverride.forcedOpen("maintenance", Duration.ofHours(1));
 

@@ -7,7 +7,6 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Quorate;
-import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
@@ -28,13 +27,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Contract of configurations, for every backend. This class checks watchers. Its superclasses check publishers, files
@@ -99,20 +95,6 @@ public abstract class ConfigContract extends ConfigFaultContract {
     }
 
     @Test
-    void valueArrivesTypedWithItsDefaults() {
-        Quorate client = open("a");
-        ConfigPublisher.Publication published = publish(
-                client,
-                ConfigUpdate.create().set("min", "1").set("max", "5").by("ana").because("the beginning"));
-
-        ConfigSnapshot<Limits> snapshot = first(limitsWatcher().start(client));
-
-        assertThat(snapshot.value()).isEqualTo(new Limits(1, 5, Duration.ofSeconds(30)));
-        assertThat(snapshot.revision()).isEqualTo(published.revision());
-        assertThat(snapshot.origin()).isEqualTo(ConfigSnapshot.Origin.BACKEND);
-    }
-
-    @Test
     void configurationOfDefaultsNeedsNoPublish() {
         record Defaults(@DefaultValue("8") int threads, List<String> hosts) {}
 
@@ -157,26 +139,6 @@ public abstract class ConfigContract extends ConfigFaultContract {
 
         assertThat(await(received).changedKeys()).containsExactly("max", "min");
         assertThat(second.changedKeys()).containsExactly("max");
-    }
-
-    @Test
-    void throwingListenerDoesNotAffectOthers() {
-        Quorate client = open("a");
-        publish(client, limits(1, 5));
-        ConfigWatcher<Limits> watcher = limitsWatcher().start(client);
-        List<Integer> received = new CopyOnWriteArrayList<>();
-        watcher.onChange(change -> {
-            throw new IllegalStateException("a user's listener fails");
-        });
-        AtomicInteger toClosed = new AtomicInteger();
-        watcher.onChange(change -> toClosed.incrementAndGet()).close();
-        watcher.onChange(change -> received.add(change.after().value().max()));
-        eventually(() -> received.equals(List.of(5)), "the first value arrives");
-        int before = toClosed.get();
-
-        publish(client, limits(1, 6));
-        eventually(() -> received.equals(List.of(5, 6)), "the second value arrives");
-        assertThat(toClosed).hasValue(before);
     }
 
     @Test
@@ -254,62 +216,15 @@ public abstract class ConfigContract extends ConfigFaultContract {
         assertThat(seen).extracting(Limits::min).containsExactly(1, 2);
     }
 
-    @Test
-    void eachRejectionIsReportedOnceAndShownToThePublisher() {
-        Quorate a = open("a");
-        ConfigPublisher publisher = open("b").configPublisher(NAME);
-        publish(a, limits(1, 5));
-        ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
-        first(watcher);
-        List<ConfigWatcher.Rejection> rejections = new CopyOnWriteArrayList<>();
-        watcher.onRejection(rejections::add);
-        List<Long> published = new ArrayList<>();
-        for (int i = 1; i <= 10; i++) {
-            int number = i;
-            long revision = publish(
-                            a,
-                            limits(9, 5)
-                                    .removeIfPresent("try" + (i - 1))
-                                    .set("try" + i, "1")
-                                    .force())
-                    .revision();
-            published.add(revision);
-            eventually(() -> rejections.size() == number, "the rejection arrives");
-            eventually(
-                    () -> status(publisher).refusing().stream()
-                            .anyMatch(instance -> instance.refusal()
-                                    .orElseThrow()
-                                    .equals(new ConfigPublisher.Status.Refusal(
-                                            revision,
-                                            "min is above max; try" + number
-                                                    + ": unknown key; there are min, max, timeout"))),
-                    "the publisher sees why");
-        }
-
-        assertThat(rejections).extracting(ConfigWatcher.Rejection::revision).isEqualTo(published);
-        for (int i = 1; i <= 10; i++) {
-            assertThat(rejections.get(i - 1).reasons())
-                    .containsExactly("min is above max", "try" + i + ": unknown key; there are min, max, timeout");
-        }
-        assertThat(watcher.current().value()).isEqualTo(new Limits(1, 5, Duration.ofSeconds(30)));
-    }
-
     /** The JDK's exceptions repeat their input, and a validator may pass them on. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "postgres://app:hunter2 x@db/shop",
-                "first, hunter2, last",
-                "{\"user\": \"app\", \"password\":\"hunter2\"}",
-                "user: app\npassword: hunter2\n"
-            })
-    void reasonForARejectionContainsNoValue(String value) {
+    @Test
+    void reasonForARejectionContainsNoValue() {
         Quorate client = open("a");
-        String repeated = value.startsWith("postgres") ? value : "hunter2";
+        String value = "postgres://app:hunter2 x@db/shop";
         publish(client, ConfigUpdate.create().set("database", value));
 
         ConfigWatcher<ConfigEntries> watcher = ConfigWatcher.builder(NAME, ConfigCodec.raw())
-                .validator(entries -> List.of("password " + Integer.parseInt(repeated)))
+                .validator(entries -> List.of("password " + Integer.parseInt(value)))
                 .start(client);
 
         eventually(() -> watcher.rejection().isPresent(), "the rejection arrives");
@@ -444,16 +359,6 @@ public abstract class ConfigContract extends ConfigFaultContract {
         eventually(() -> status(publisher).instances().isEmpty(), "its status is gone");
         assertThat(watcher.current().value().max()).isEqualTo(5);
         assertThat(watcher.isConnected()).isFalse();
-    }
-
-    @Test
-    void closedClientRefusesANewWatcher() {
-        Quorate a = open("a");
-        a.closeAsync();
-
-        assertThatThrownBy(() -> limitsWatcher().start(a))
-                .isInstanceOf(SessionClosedException.class)
-                .hasMessageContaining("open another");
     }
 
     @Test

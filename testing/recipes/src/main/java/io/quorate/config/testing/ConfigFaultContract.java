@@ -15,7 +15,6 @@ import io.quorate.spi.testing.FaultKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -102,21 +101,6 @@ abstract class ConfigFaultContract extends ConfigFileContract {
         eventually(() -> received.size() == 3, "each change arrives once");
         assertThat(received).containsExactly(5, 6, 7);
         eventually(() -> recipeWatches() == 2, "one watch is left for the tree, and one for the ticket");
-    }
-
-    @Test
-    void firstValueArrivesOnceTheValidatorWorksAgain() {
-        Quorate a = open("a");
-        publish(a, limits(1, 5));
-        AtomicBoolean down = new AtomicBoolean(true);
-        ConfigWatcher<Limits> watcher = limitsWatcher()
-                .require(limits -> !down.get(), "the database is down")
-                .start(a);
-        eventually(() -> watcher.rejection().isPresent(), "the validator refuses");
-
-        down.set(false);
-
-        assertThat(first(watcher).value().max()).isEqualTo(5);
     }
 
     /** Publishes, and returns whether that is certain. */

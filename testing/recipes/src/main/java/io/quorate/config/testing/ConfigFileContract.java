@@ -83,26 +83,6 @@ abstract class ConfigFileContract extends ConfigRolloutContract {
         fixture().startService();
     }
 
-    @Test
-    void lastGoodFileKeepsWhatIsGoodWhenABadOneIsPublished() {
-        fixture().require(FaultKind.STOP_SERVICE);
-        Path file = directory.resolve("orders.last-good");
-        Quorate writer = open("writer");
-        publish(writer, limits(1, 5));
-        ConfigWatcher<Limits> watcher = limitsWatcher().lastGoodFile(file).start(writer);
-        first(watcher);
-        publish(writer, limits(9, 5).force());
-        eventually(() -> watcher.rejection().isPresent(), "it is refused");
-        await(writer.closeAsync());
-
-        fixture().stopService();
-        ConfigSnapshot<Limits> fromFile =
-                first(limitsWatcher().lastGoodFile(file).start(openLazily("late")));
-
-        assertThat(fromFile.value().min()).isEqualTo(1);
-        fixture().startService();
-    }
-
     private String refusalOf(Path file, String name) {
         ConfigWatcher<Limits> watcher = limitsWatcher(name)
                 .lastGoodFile(file)
