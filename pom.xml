@@ -666,7 +666,12 @@
                   <exclude>io.quorate.client</exclude>
                   <exclude>io.quorate.internal</exclude>
                   <exclude>io.quorate.backup.internal</exclude>
-                  <exclude>io.quorate.config.internal</exclude>
+                  <exclude>io.quorate.breaker.circuit</exclude>
+                  <exclude>io.quorate.breaker.sharing</exclude>
+                  <exclude>io.quorate.config.binding</exclude>
+                  <exclude>io.quorate.config.publishing</exclude>
+                  <exclude>io.quorate.config.storage</exclude>
+                  <exclude>io.quorate.config.watching</exclude>
                   <exclude>io.quorate.queue.internal</exclude>
                   <exclude>io.quorate.embedded.log</exclude>
                   <exclude>io.quorate.embedded.member</exclude>

@@ -30,6 +30,9 @@ module io.quorate.recipes {
     exports io.quorate.backup;
     exports io.quorate.barrier;
     exports io.quorate.breaker;
+    exports io.quorate.breaker.guard;
+    exports io.quorate.breaker.sharing to
+            io.quorate.resilience4j;
     exports io.quorate.config;
     exports io.quorate.config.jackson;
     exports io.quorate.discovery;

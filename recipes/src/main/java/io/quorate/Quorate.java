@@ -2,8 +2,8 @@ package io.quorate;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.breaker.BreakerRegistry;
 import io.quorate.breaker.CircuitBreaker;
+import io.quorate.breaker.sharing.BreakerRegistry;
 import io.quorate.client.ClientLifecycle;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigWatcher;

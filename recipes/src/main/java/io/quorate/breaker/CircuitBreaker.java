@@ -10,9 +10,11 @@ import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
-import io.quorate.internal.Durations;
+import io.quorate.breaker.sharing.BreakerRegistry;
+import io.quorate.breaker.sharing.Overrides;
 import io.quorate.internal.Printable;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.spi.kit.Bounds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -405,11 +407,7 @@ public interface CircuitBreaker {
             if (!Printable.isPrintable(reason)) {
                 throw new IllegalArgumentException("the reason must not contain control or invisible characters");
             }
-            if (timeToLive.compareTo(MIN_TIME_TO_LIVE) < 0 || timeToLive.compareTo(MAX_TIME_TO_LIVE) > 0) {
-                throw new IllegalArgumentException(
-                        "the time to live must be between " + Durations.format(MIN_TIME_TO_LIVE) + " and "
-                                + Durations.format(MAX_TIME_TO_LIVE) + ", but is " + Durations.format(timeToLive));
-            }
+            Bounds.requireBetween("the time to live", timeToLive, MIN_TIME_TO_LIVE, MAX_TIME_TO_LIVE);
         }
 
         /** Returns an override that rejects every call. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Bytes;
 import io.quorate.ForAuthors;
 import io.quorate.Incubating;
+import io.quorate.internal.KeySpelling;
 import io.quorate.internal.PlainText;
 import io.quorate.internal.Printable;
 import io.quorate.spi.kit.Bounds;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the backend that a URI names among the providers on the class path or module path: for code that puts something
- * around it, as {@link io.quorate.breaker.GuardedBackend} does, before it opens a client. All others call
+ * around it, as {@link io.quorate.breaker.guard.GuardedBackend} does, before it opens a client. All others call
  * {@link Quorate#open(String)}.
  */
 public final class Backends {

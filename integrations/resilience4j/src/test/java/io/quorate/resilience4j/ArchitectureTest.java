@@ -16,6 +16,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.github.resilience4j.core.registry",
                 "io.quorate",
                 "io.quorate.breaker",
+                "io.quorate.breaker.sharing",
                 "io.quorate.internal",
                 "io.quorate.recipe",
                 "io.quorate.resilience4j",

@@ -2,13 +2,13 @@ package io.quorate.config.jackson;
 
 import io.quorate.Bytes;
 import io.quorate.Incubating;
-import io.quorate.config.Annotations;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.config.RecordCodec;
-import io.quorate.config.TextValue;
-import io.quorate.config.TextValue.Kind;
+import io.quorate.config.binding.Annotations;
+import io.quorate.config.binding.RecordCodec;
+import io.quorate.config.binding.TextValue;
+import io.quorate.config.binding.TextValue.Kind;
 import io.quorate.internal.PlainText;
 import io.quorate.value.ValueCodec;
 import java.io.CharConversionException;

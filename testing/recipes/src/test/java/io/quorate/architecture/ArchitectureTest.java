@@ -15,7 +15,7 @@ import com.tngtech.archunit.library.dependencies.SliceRule;
 import io.quorate.Quorate;
 import io.quorate.architecture.testing.ArchitectureContract;
 import io.quorate.architecture.testing.ArchitectureRules;
-import io.quorate.breaker.GuardedBackend;
+import io.quorate.breaker.guard.GuardedBackend;
 import io.quorate.spi.Ticker;
 import io.quorate.text.testing.PublicTextContract;
 import java.net.URISyntaxException;

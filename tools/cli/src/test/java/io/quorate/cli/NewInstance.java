@@ -161,7 +161,8 @@ final class NewInstance {
         ConfigPublisher.Content current = prices.current();
         assertThat(current.entries().keys()).containsExactly("discount", "hosts[https://example.org]");
 
-        assertThat(prices.publish(ConfigUpdate.rollbackTo(1).by("cy")).revision()).isEqualTo(3);
+        assertThat(prices.publish(ConfigUpdate.rollbackTo(1).by("cy")).revision())
+                .isEqualTo(3);
         assertThat(prices.current().entries()).isEqualTo(ConfigEntries.ofText(Map.of("discount", "5")));
         assertThat(prices.diff(2, 3).from()).isEqualTo(current);
         assertThat(prices.history()).as("the length of the history").hasSize(2);

@@ -122,7 +122,8 @@ final class Shop {
                 .containsExactly(3L, 2L);
         assertThat(prices.current().revision()).isEqualTo(3);
         assertThat(prices.diff(2, 3).added()).containsExactly("item");
-        assertThat(prices.publish(ConfigUpdate.rollbackTo(2).by("cy")).revision()).isEqualTo(4);
+        assertThat(prices.publish(ConfigUpdate.rollbackTo(2).by("cy")).revision())
+                .isEqualTo(4);
         assertThat(prices.history()).hasSize(2);
         assertThat(prices.current().entries().keys()).containsExactly("discount");
 

@@ -4,8 +4,8 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
-import io.quorate.breaker.GuardedBackend;
-import io.quorate.breaker.GuardedBackendOptions;
+import io.quorate.breaker.guard.GuardedBackend;
+import io.quorate.breaker.guard.GuardedBackendOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import java.time.Duration;
 

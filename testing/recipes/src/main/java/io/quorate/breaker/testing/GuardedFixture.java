@@ -3,8 +3,8 @@ package io.quorate.breaker.testing;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.SessionId;
-import io.quorate.breaker.GuardedBackend;
-import io.quorate.breaker.GuardedBackendOptions;
+import io.quorate.breaker.guard.GuardedBackend;
+import io.quorate.breaker.guard.GuardedBackendOptions;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;

@@ -35,7 +35,9 @@ public final class CallbackMethods {
     public static List<String> all() {
         return new ClassFileImporter()
                 .importUrl(Quorate.class.getProtectionDomain().getCodeSource().getLocation()).stream()
-                        .filter(type -> !type.getPackageName().matches(".*\\.(internal|client|spi|jackson)\\b.*"))
+                        .filter(type -> !type.getPackageName().matches(".*\\.(internal|client|spi)\\b.*"))
+                        .filter(type ->
+                                !type.getPackageName().matches(".*\\.(config\\..*|breaker\\.(circuit|sharing))"))
                         .<Class<?>>map(type -> type.reflect())
                         .filter(CallbackMethods::isForUsers)
                         .flatMap(type -> Stream.of(type.getDeclaredMethods()))

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -19,6 +20,8 @@ import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
+import com.tngtech.archunit.library.dependencies.SliceRule;
 import java.io.Externalizable;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
@@ -82,6 +85,20 @@ public final class ArchitectureRules {
 
     private static final Set<String> THREAD_STARTERS = Set.of("start", "ofVirtual", "ofPlatform", "startVirtualThread");
 
+    /**
+     * The factory methods of the API that create an implementation in a subpackage, which in turn uses the API's types.
+     * Only these methods may call into the subpackages.
+     */
+    private static final Map<String, Set<String>> FACTORIES = Map.of(
+            "io.quorate.breaker.CircuitBreaker",
+            Set.of("of", "allOf", "connect", "connectAsync", "nameFor", "overrideByName", "clearOverrideByName"),
+            "io.quorate.config.ConfigCodec",
+            Set.of("ofRecord"),
+            "io.quorate.config.ConfigPublisher",
+            Set.of("of"),
+            "io.quorate.config.ConfigWatcher$Builder",
+            Set.of("start"));
+
     private ArchitectureRules() {}
 
     /** Returns the rule that a module uses {@code java..}, its own packages and the given ones. */
@@ -115,14 +132,35 @@ public final class ArchitectureRules {
                 .because("recipes use backends, never the other way round: move what both need into io.quorate.spi");
     }
 
-    /** Returns the rule that packages form no cycle, apart from what the entry points use. */
+    /** Returns the rule that packages form no cycle, apart from what the entry points and the factories use. */
     public static ArchRule packagesFormNoCycle() {
-        return slices().matching("io.(**)")
-                .should()
-                .beFreeOfCycles()
-                .ignoreDependency(isEntryPoint(), alwaysTrue())
+        SliceRule noCycle =
+                slices().matching("io.(**)").should().beFreeOfCycles().ignoreDependency(isEntryPoint(), alwaysTrue());
+        for (String owner : FACTORIES.keySet()) {
+            noCycle = noCycle.ignoreDependency(name(owner), describe("lie below it", type -> isBelow(type, owner)));
+        }
+        return CompositeArchRule.of(noCycle)
+                .and(noClasses()
+                        .should()
+                        .accessTargetWhere(describe(
+                                "an API uses its implementation outside of a factory",
+                                ArchitectureRules::bypassesTheFactories)))
                 .because(
                         "packages in a cycle can only be read together: move what both need below them, or pass it in");
+    }
+
+    private static boolean bypassesTheFactories(JavaAccess<?> access) {
+        String owner = access.getOriginOwner().getName();
+        return FACTORIES.containsKey(owner)
+                && isBelow(access.getTargetOwner(), owner)
+                && !FACTORIES
+                        .getOrDefault(owner, Set.of())
+                        .contains(access.getOrigin().getName());
+    }
+
+    /** Returns whether a type lies in a subpackage of the package of a class. */
+    private static boolean isBelow(JavaClass type, String className) {
+        return type.getPackageName().startsWith(className.substring(0, className.lastIndexOf('.') + 1));
     }
 
     /** Returns the condition that a class is {@code Quorate} or {@code Admin}, or is nested in one of them. */

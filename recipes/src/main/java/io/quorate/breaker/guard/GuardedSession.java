@@ -1,0 +1,103 @@
+package io.quorate.breaker.guard;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.CommitResult;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.spi.ForwardingSession;
+import io.quorate.spi.Listing;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.Snapshot;
+import io.quorate.spi.Ticket;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A session of a {@link GuardedBackend}. While the backend's circuit is open, it refuses new work. It never refuses an
+ * operation that a waiter or the release of a lock needs. Safe for use by many threads.
+ */
+final class GuardedSession extends ForwardingSession {
+
+    private final BackendCircuit circuit;
+    private final QueuesWithTickets queues = new QueuesWithTickets();
+
+    GuardedSession(Session session, BackendCircuit circuit) {
+        super(session);
+        this.circuit = circuit;
+    }
+
+    // ---------------------------------------------------------------- refused while the circuit is open
+
+    @Override
+    public CompletableFuture<Optional<Entry>> get(Key key, Read mode) {
+        // A waiter reads its ticket to prove that it may proceed. Without an answer it would wait for ever.
+        boolean waits = key.parent().map(queues::include).orElse(false);
+        return waits ? passed(() -> session.get(key, mode)) : guarded(() -> session.get(key, mode));
+    }
+
+    @Override
+    public CompletableFuture<Listing> list(Key parent, Listing.Content content, Read mode) {
+        return queues.include(parent)
+                ? passed(() -> session.list(parent, content, mode))
+                : guarded(() -> session.list(parent, content, mode));
+    }
+
+    @Override
+    public CompletableFuture<Snapshot> snapshot(Key prefix) {
+        return guarded(() -> session.snapshot(prefix));
+    }
+
+    @Override
+    public CompletableFuture<CommitResult> commit(Commit commit) {
+        return guarded(() -> session.commit(commit));
+    }
+
+    @Override
+    public CompletableFuture<List<Ticket>> enqueueAll(
+            List<Key> keys, String label, @Nullable Bytes value, boolean listsAhead) {
+        return guarded(() -> {
+            CompletableFuture<List<Ticket>> tickets = session.enqueueAll(keys, label, value, listsAhead);
+            follow(keys, tickets);
+            return tickets;
+        });
+    }
+
+    /** Notes the queues before the answer arrives, because the caller may read them as soon as it has the ticket. */
+    private void follow(List<Key> keys, CompletableFuture<List<Ticket>> answer) {
+        keys.forEach(queue -> queues.add(queue, answer));
+        answer.whenComplete((tickets, failure) -> {
+            if (tickets != null) {
+                tickets.forEach(ticket -> queues.add(ticket.queue(), ticket.key()));
+            }
+            keys.forEach(queue -> queues.remove(queue, answer));
+        });
+    }
+
+    private <T> CompletableFuture<T> guarded(Supplier<CompletableFuture<T>> operation) {
+        CompletableFuture<T> result = circuit.tryStart(operation);
+        if (result != null) {
+            return result;
+        }
+        // A session that has ended explains that better than the guard.
+        return session.state().isTerminal() ? operation.get() : CompletableFuture.failedFuture(circuit.refusal());
+    }
+
+    // ---------------------------------------------------------------- never refused
+
+    private <T> CompletableFuture<T> passed(Supplier<CompletableFuture<T>> operation) {
+        CompletableFuture<T> result = circuit.tryStart(operation);
+        return result == null ? operation.get() : result;
+    }
+
+    @Override
+    public CompletableFuture<Void> dequeue(Ticket ticket) {
+        CompletableFuture<Void> removed = passed(() -> session.dequeue(ticket));
+        removed.whenComplete((done, failure) -> queues.remove(ticket.queue(), ticket.key()));
+        return removed;
+    }
+}

@@ -1,0 +1,62 @@
+package io.quorate.breaker.sharing;
+
+import io.quorate.breaker.CircuitBreaker;
+import io.quorate.breaker.CircuitBreakerOptions;
+import io.quorate.breaker.circuit.Circuit.Outcome;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.Failures;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Judges the result or the exception of a call by the options of its breaker. Runs on the thread that reports it. */
+final class Outcomes {
+
+    private static final Logger log = EscapingLogger.of(CircuitBreaker.class);
+
+    private static final int MAX_CAUSES = 10;
+
+    private Outcomes() {}
+
+    static Outcome ofFailure(Throwable failure, CircuitBreaker breaker) {
+        CircuitBreakerOptions options = breaker.options();
+        try {
+            if (options.ignoreException().test(failure) || (!options.recordCancellations() && isGivenUp(failure))) {
+                return Outcome.IGNORED;
+            }
+            return options.recordException().test(failure) ? Outcome.FAILURE : Outcome.SUCCESS;
+        } catch (Throwable e) {
+            return thrown(e, breaker);
+        }
+    }
+
+    @SuppressWarnings("NullAway") // A predicate must accept any result, null included.
+    static Outcome ofResult(@Nullable Object result, CircuitBreaker breaker) {
+        try {
+            return breaker.options().recordResult().test(result) ? Outcome.FAILURE : Outcome.SUCCESS;
+        } catch (Throwable e) {
+            return thrown(e, breaker);
+        }
+    }
+
+    /**
+     * Clients wrap an interrupt in exceptions of their own, and a socket of a virtual thread leaves only the thread's
+     * status. A wrapped cancellation does count, because some clients implement their timeout in that way.
+     */
+    private static boolean isGivenUp(Throwable failure) {
+        return Thread.currentThread().isInterrupted()
+                || Failures.cause(failure) instanceof CancellationException
+                || Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .limit(MAX_CAUSES)
+                        .anyMatch(cause ->
+                                cause instanceof InterruptedException || cause instanceof ClosedByInterruptException);
+    }
+
+    private static Outcome thrown(Throwable failure, CircuitBreaker breaker) {
+        log.error("A predicate of {} threw; the call counts as a failure", breaker, failure);
+        return Outcome.FAILURE;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.breaker.circuit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.config.binding;
+
+import org.jspecify.annotations.NullMarked;

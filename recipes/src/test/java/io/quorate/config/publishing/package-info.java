@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.config.publishing;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.breaker.sharing;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.config.watching;
+
+import org.jspecify.annotations.NullMarked;
