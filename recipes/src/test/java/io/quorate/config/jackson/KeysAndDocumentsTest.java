@@ -8,6 +8,7 @@ import io.quorate.config.DataSize;
 import io.quorate.config.DefaultValue;
 import io.quorate.config.InvalidConfigException;
 import io.quorate.config.Secret;
+import io.quorate.support.Gate;
 import io.quorate.support.Seeds;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>One difference is intended: a refusal names an unknown key as it was spelled.
  */
+@Gate
 final class KeysAndDocumentsTest {
 
     enum Mode {

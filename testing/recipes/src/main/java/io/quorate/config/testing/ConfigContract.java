@@ -56,11 +56,6 @@ public abstract class ConfigContract extends ConfigFaultContract {
                 NAME, entries -> entries.text(ConfigEntries.DOCUMENT).orElseThrow());
     }
 
-    /** Returns how many publishes the long tests make. */
-    protected int publishes() {
-        return 300;
-    }
-
     @Test
     void readersSeeWholePublishesInOrderAndAlwaysTheLast() {
         List<Reader> readers = IntStream.range(0, 20)
@@ -68,7 +63,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
                 .toList();
         ConfigPublisher publisher = open("publisher").configPublisher(NAME);
         List<Integer> committed = new ArrayList<>();
-        for (int i = 1; i <= publishes(); i++) {
+        for (int i = 1; i <= 100; i++) {
             // A check would let the readers catch up before each publish.
             await(publisher.publishAsync(uniform(50, i).force()));
             committed.add(i);

@@ -3,6 +3,7 @@ package io.quorate.breaker.sharing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.breaker.CircuitBreakerOptions;
+import io.quorate.support.Gate;
 import io.quorate.support.Seeds;
 import java.time.Duration;
 import java.util.List;
@@ -54,6 +55,7 @@ final class SharingTest {
         return fleet.start();
     }
 
+    @Gate
     @ParameterizedTest
     @MethodSource("seeds")
     void instanceWhoseCallsSucceedStaysClosed(long seed) {
@@ -90,21 +92,22 @@ final class SharingTest {
         assertThat(fleet.instances.get(1).rejected).isPositive();
     }
 
+    @Gate
     @ParameterizedTest
-    @CsvSource({"250, 1, 10", "250, 0, 10", "4000, 1, 13", "30000, 1, 60", "30000, 0, 60"})
-    void instancesShareTrialsAndLearnOfTheRecovery(int pauseMillis, int spread, int closesWithinSeconds) {
+    @CsvSource({"250, 1, 150, 10", "250, 0, 150, 10", "4000, 1, 330, 13", "30000, 1, 630, 60", "30000, 0, 630, 60"})
+    void instancesShareTrialsAndLearnOfTheRecovery(int pauseMillis, int spread, int recovery, int closesWithinSeconds) {
         Function<Boolean, Fleet> outage = isShared -> {
-            Fleet fleet = new Fleet(1, isShared, (instance, second, call) -> second >= 30 && second < 630);
+            Fleet fleet = new Fleet(1, isShared, (instance, second, call) -> second >= 30 && second < recovery);
             for (int i = 0; i < 20; i++) {
                 fleet.add(DEFAULTS, Duration.ofMillis(pauseMillis), spread * i / 20.0);
             }
-            return fleet.start().runUntil(750);
+            return fleet.start().runUntil(recovery + Math.max(40, 2 * closesWithinSeconds));
         };
         Fleet shared = outage.apply(true);
 
         assertThat(2 * shared.sum(each -> each.failed))
                 .isLessThan(outage.apply(false).sum(each -> each.failed));
-        assertThat(shared.instances).allMatch(each -> each.lastRejection < 630 + closesWithinSeconds);
+        assertThat(shared.instances).allMatch(each -> each.lastRejection < recovery + closesWithinSeconds);
     }
 
     @Test
