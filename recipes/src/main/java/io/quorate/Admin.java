@@ -14,9 +14,12 @@ import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.CircuitBreaker;
+import io.quorate.breaker.sharing.BreakerProjection;
 import io.quorate.client.AdminRequests;
 import io.quorate.config.ConfigPublisher;
-import io.quorate.config.internal.PortableConfig;
+import io.quorate.config.storage.ConfigCatalog;
+import io.quorate.config.storage.ConfigKeys;
+import io.quorate.config.storage.PortableConfig;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.group.GroupSnapshot;
@@ -396,7 +399,7 @@ public final class Admin implements RecipeHost {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, BreakerSnapshot>> watchCircuitBreakers() {
-        return CircuitBreaker.watchAll(context);
+        return BreakerProjection.watchAll(context);
     }
 
     /**
@@ -451,7 +454,7 @@ public final class Admin implements RecipeHost {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, ConfigPublisher.Overview>> watchConfigs() {
-        return ConfigPublisher.watchAll(context);
+        return ConfigCatalog.watchAll(context);
     }
 
     /**
@@ -460,7 +463,7 @@ public final class Admin implements RecipeHost {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, List<ConfigPublisher.Status.Instance>>> watchConfigInstances() {
-        return ConfigPublisher.watchAllInstances(context);
+        return ConfigCatalog.watchAllInstances(context);
     }
 
     /** Writes a backup with the default options, see {@link #backup(Path, BackupOptions)}. */
@@ -598,7 +601,7 @@ public final class Admin implements RecipeHost {
                 LeaderElection.ROOT,
                 Membership.ROOT,
                 ScheduledJob.QUEUES,
-                ConfigPublisher.INSTANCES);
+                ConfigKeys.INSTANCES);
         Backups.Recipes recipes = new Backups.Recipes(
                 queueRoots,
                 entry -> StoredTask.portableValue(entry)

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.InvalidKeyException;
 import io.quorate.Quorate;
-import io.quorate.SessionClosedException;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOpenException;
 import io.quorate.breaker.CircuitBreakerOptions;
@@ -18,8 +17,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Contract of the calls, options and listeners of one instance. Part of {@link CircuitBreakerContract}. */
-abstract class BreakerCallContract extends OneBreakerWorld {
+/**
+ * Contract of the calls, options and listeners of one instance. They do not depend on the backend, so only the model
+ * runs it.
+ */
+public abstract class BreakerCallContract extends OneBreakerWorld {
 
     @Test
     void rejectedCallIsNotMadeAndGivesTheReason() {
@@ -57,31 +59,14 @@ abstract class BreakerCallContract extends OneBreakerWorld {
     }
 
     @Test
-    void breakerOfAClosedClientRefusesOverrides() {
-        Quorate client = open("a");
-        CircuitBreaker breaker = breaker(client, LASTING);
-        CircuitBreaker.ManualOverride override = CircuitBreaker.ManualOverride.disabled("a test", Duration.ofHours(1));
-
-        await(client.closeAsync());
-
-        assertThatThrownBy(() -> breaker.override(override)).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(breaker::clearOverride).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(() -> await(breaker.overrideAsync(override))).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(() -> breaker.onChange(change -> {})).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(() -> client.circuitBreaker(NAME)).isInstanceOf(SessionClosedException.class);
-    }
-
-    @Test
-    void everyWayToCallCountsTheSame() throws Exception {
+    void everyWayToCallCountsTheSame() {
         CircuitBreaker breaker =
                 breaker(open("a"), QUICK.toBuilder().minimumNumberOfCalls(1_000).build());
         IOException failure = new IOException("down");
         IllegalStateException unchecked = new IllegalStateException("down");
 
-        assertThat(breaker.<Integer>execute(() -> 1)).isEqualTo(1);
-        assertThat(breaker.decorateCallable(() -> 2).call()).isEqualTo(2);
-        assertThat(breaker.decorateSupplier(() -> 3).get()).isEqualTo(3);
-        breaker.decorateRunnable(() -> {}).run();
+        assertThat(breaker.<Integer, RuntimeException>execute(() -> 1)).isEqualTo(1);
+        breaker.run(() -> {});
         assertThat(await(breaker.executeAsync(() -> CompletableFuture.completedFuture(4))))
                 .isEqualTo(4);
         breaker.acquirePermission().onSuccess();
@@ -89,27 +74,22 @@ abstract class BreakerCallContract extends OneBreakerWorld {
                     throw failure;
                 }))
                 .isSameAs(failure);
-        assertThatThrownBy(breaker.decorateSupplier(() -> {
-                    throw unchecked;
-                })::get)
-                .isSameAs(unchecked);
-        assertThatThrownBy(breaker.decorateRunnable(() -> {
-                    throw unchecked;
-                })::run)
-                .isSameAs(unchecked);
+        assertThatThrownBy(() -> breaker.run(() -> {
+                    throw failure;
+                }))
+                .isSameAs(failure);
         assertThat(breaker.executeAsync(() -> CompletableFuture.failedFuture(failure)))
                 .isCompletedExceptionally();
-        assertThat(breaker.decorateAsync(() -> {
-                            throw unchecked;
-                        })
-                        .get())
+        assertThat(breaker.executeAsync(() -> {
+                    throw unchecked;
+                }))
                 .isCompletedExceptionally();
         CircuitBreaker.Permission permission = breaker.acquirePermission();
         permission.onError(failure);
         permission.onSuccess();
         breaker.acquirePermission().release();
 
-        assertThat(breaker.view().window()).isEqualTo(new CircuitBreaker.CallCounts(12, 6, 0));
+        assertThat(breaker.view().window()).isEqualTo(new CircuitBreaker.CallCounts(9, 5, 0));
     }
 
     @Test
@@ -125,8 +105,8 @@ abstract class BreakerCallContract extends OneBreakerWorld {
         call(breaker, new IOException("counts as a failure"));
         call(breaker, new IllegalArgumentException("counts as a success"));
         call(breaker, new IllegalStateException("counts as nothing"));
-        assertThat(breaker.decorateSupplier(() -> "503").get()).isEqualTo("503");
-        assertThat(breaker.decorateSupplier(() -> "200").get()).isEqualTo("200");
+        assertThat(breaker.<String, RuntimeException>execute(() -> "503")).isEqualTo("503");
+        assertThat(breaker.<String, RuntimeException>execute(() -> "200")).isEqualTo("200");
 
         assertThat(breaker.view().window()).isEqualTo(new CircuitBreaker.CallCounts(4, 2, 0));
     }
@@ -188,16 +168,6 @@ abstract class BreakerCallContract extends OneBreakerWorld {
                 .ignoreException(failure -> !status.equals(failure.getMessage()))
                 .recordResult(status::equals)
                 .build();
-    }
-
-    @Test
-    void closedClientRefusesANewBreaker() {
-        Quorate client = open("a");
-        client.closeAsync();
-
-        assertThatThrownBy(() -> CircuitBreaker.of(client, NAME, QUICK))
-                .isInstanceOf(SessionClosedException.class)
-                .hasMessageContaining("open another");
     }
 
     @Test

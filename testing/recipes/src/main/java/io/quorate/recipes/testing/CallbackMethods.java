@@ -22,8 +22,6 @@ public final class CallbackMethods {
             "Quorate.startJob",
             "AtomicValue.of",
             "Watcher.await",
-            "CircuitBreaker.decorateAsync",
-            "CircuitBreaker.decorateCallable",
             // The builder calls it, before a breaker exists.
             "CircuitBreakerOptions.Builder.waitIntervalFunctionInOpenState",
             "GuardedBackendOptions.Builder.circuit",
@@ -37,7 +35,9 @@ public final class CallbackMethods {
     public static List<String> all() {
         return new ClassFileImporter()
                 .importUrl(Quorate.class.getProtectionDomain().getCodeSource().getLocation()).stream()
-                        .filter(type -> !type.getPackageName().matches(".*\\.(internal|client|spi|jackson)\\b.*"))
+                        .filter(type -> !type.getPackageName().matches(".*\\.(internal|client|spi)\\b.*"))
+                        .filter(type ->
+                                !type.getPackageName().matches(".*\\.(config\\..*|breaker\\.(circuit|sharing))"))
                         .<Class<?>>map(type -> type.reflect())
                         .filter(CallbackMethods::isForUsers)
                         .flatMap(type -> Stream.of(type.getDeclaredMethods()))
