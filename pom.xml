@@ -35,6 +35,7 @@
   <modules>
     <module>recipes</module>
     <module>testing/backend-kit</module>
+    <module>tools/backup</module>
     <module>backend-embedded</module>
     <module>backend-postgres</module>
     <module>testing/junit</module>
@@ -160,6 +161,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-test-support</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -5,6 +5,7 @@ import io.quorate.spi.BackendProvider;
 @SuppressWarnings("module") // The testing module is compiled after this one.
 module io.quorate.backend.embedded {
     requires transitive io.quorate.recipes;
+    requires transitive io.quorate.backup;
     requires org.slf4j;
     // For members that are watched over JMX: an MBeanServer is a parameter of one method.
     requires transitive java.management;

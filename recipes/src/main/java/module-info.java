@@ -19,6 +19,7 @@ module io.quorate.recipes {
     exports io.quorate.spi.kit;
     exports io.quorate.internal to
             io.quorate.backend.embedded,
+            io.quorate.backup,
             io.quorate.contracts,
             io.quorate.testing,
             io.quorate.inspector,
@@ -27,7 +28,12 @@ module io.quorate.recipes {
             io.quorate.spring.cloud,
             io.quorate.spring.resilience4j,
             io.quorate.spring.testing;
-    exports io.quorate.backup;
+    exports io.quorate.client to
+            io.quorate.backup;
+    exports io.quorate.config.internal to
+            io.quorate.backup;
+    exports io.quorate.queue.internal to
+            io.quorate.backup;
     exports io.quorate.barrier;
     exports io.quorate.breaker;
     exports io.quorate.config;

@@ -3,20 +3,13 @@ package io.quorate;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.backup.BackupOptions;
-import io.quorate.backup.BackupSummary;
-import io.quorate.backup.DamagedBackupException;
-import io.quorate.backup.RestoreResult;
-import io.quorate.backup.TransferRefusedException;
-import io.quorate.backup.internal.Backups;
-import io.quorate.backup.internal.PlaceSurvey;
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.client.AdminRequests;
+import io.quorate.client.PlaceSurvey;
 import io.quorate.config.ConfigPublisher;
-import io.quorate.config.internal.PortableConfig;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.group.GroupSnapshot;
@@ -33,8 +26,6 @@ import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.queue.TaskQueue;
 import io.quorate.queue.TaskQueueSnapshot;
-import io.quorate.queue.internal.StoredTask;
-import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
@@ -47,8 +38,6 @@ import io.quorate.spi.Place;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -64,9 +53,8 @@ import java.util.concurrent.CompletableFuture;
  * The operations for operators and their tools: they list and watch all recipes, and take locks and sessions away from
  * their owners. {@link Quorate#admin()} returns the instance of a client. Safe for use by many threads.
  *
- * <p>The methods for backups and moves block the calling thread, and an interrupt stops them. No other method blocks. A
- * future completes on the callback executor, at the latest after the operation timeout, so you may
- * {@linkplain CompletableFuture#join() join} it outside a callback. If the time is over, a read fails with
+ * <p>No method blocks. A future completes on the callback executor, at the latest after the operation timeout, so you
+ * may {@linkplain CompletableFuture#join() join} it outside a callback. If the time is over, a read fails with
  * {@link TimeoutExceededException}, and a change with {@link OutcomeUnknownException} because it may have happened.
  * Once the client is closed, futures fail with {@link SessionClosedException}.
  */
@@ -171,6 +159,12 @@ public final class Admin implements RecipeHost {
     @ForAuthors
     public RecipeContext context() {
         return context;
+    }
+
+    /** Returns the client's backend, for a tool that needs sessions of its own. Do not close it. */
+    @ForAuthors
+    public Backend backend() {
+        return requests.backend();
     }
 
     /**
@@ -419,149 +413,5 @@ public final class Admin implements RecipeHost {
      */
     public Watcher<SortedMap<String, List<ConfigPublisher.Status.Instance>>> watchConfigInstances() {
         return ConfigPublisher.watchAllInstances(context);
-    }
-
-    /** Writes a backup with the default options, see {@link #backup(Path, BackupOptions)}. */
-    public BackupSummary backup(Path file) throws IOException, InterruptedException {
-        return backup(file, BackupOptions.defaults());
-    }
-
-    /**
-     * Writes the persistent entries of the client's namespace into a file, while other clients work. The entries are
-     * those of one revision. Sessions, and the locks and other entries that they own, are not in a backup.
-     *
-     * <p>The file contains the secrets of configurations, so only its owner may read it. It appears under its name when
-     * it is complete and durable. Until then its directory needs room for two such files. A replaced backup stays as
-     * {@code FILE.previous}.
-     *
-     * @throws TransferRefusedException if the source or the file {@linkplain io.quorate.backup.Doubt looks wrong}, or
-     *     the file exists and its replacement is not confirmed
-     * @throws QuorateException if the backend does not serve
-     */
-    public BackupSummary backup(Path file, BackupOptions options) throws IOException, InterruptedException {
-        return backups().backup(requireNonNull(file, "file"), requireNonNull(options, "options"));
-    }
-
-    /**
-     * Reads a whole backup file, and describes it.
-     *
-     * @throws DamagedBackupException if it is damaged or cut, or a newer release has written it
-     */
-    public static BackupSummary checkBackup(Path file) throws IOException, InterruptedException {
-        return Backups.check(requireNonNull(file, "file"));
-    }
-
-    /** Restores a backup with the default options, see {@link #restore(Path, BackupOptions)}. */
-    public RestoreResult restore(Path file) throws IOException, InterruptedException {
-        return restore(file, BackupOptions.defaults());
-    }
-
-    /**
-     * Writes a backup of any backend into the client's namespace, which must be empty. Each token and each id is
-     * afterwards larger than all that the backup's source has handed out, also after the backup. For that, this
-     * machine's clock must be right.
-     *
-     * <p>The sessions of all clients in the namespace end. New ones are refused until the restore is complete, which is
-     * no earlier than the {@linkplain BackupOptions.Builder#longestSessionTimeout longest session timeout}. That wait
-     * comes first. Entries that the restore replaces are then {@linkplain RestoreResult#replaced saved}. After an
-     * interrupt or a failure up to that point, the namespace is as it was. After a later one or a kill, call this
-     * method again or {@linkplain #cancelRestore cancel}, with a client that was
-     * {@linkplain Quorate.Builder#openLazily(String) opened lazily}. The restore leaves a small note beside the file.
-     *
-     * @throws DamagedBackupException if the file is not intact; nothing was written
-     * @throws TransferRefusedException if the namespace is not empty, a place {@linkplain io.quorate.backup.Doubt looks
-     *     wrong}, or a loss is not confirmed
-     * @throws OutcomeUnknownException if the backend fails, and the restore cannot be undone
-     * @throws QuorateException if the backend does not serve
-     */
-    public RestoreResult restore(Path file, BackupOptions options) throws IOException, InterruptedException {
-        return backups().restore(requireNonNull(file, "file"), requireNonNull(options, "options"));
-    }
-
-    /**
-     * Moves the client's namespace to the same namespace of another backend, which must be empty. Tokens and ids
-     * continue there above all earlier ones, and no acknowledged write is lost.
-     *
-     * <p>The sessions of all clients end, and the target opens when their leases have ended. The source keeps its
-     * entries, but refuses clients with {@link BackendUnavailableException.Reason#MOVED} and the new place. If the move
-     * fails or is interrupted, the source serves again. If it is killed, call it again or
-     * {@linkplain #cancelMove(Backend) cancel} it, with a client that was
-     * {@linkplain Quorate.Builder#openLazily(String) opened lazily}.
-     *
-     * @param uri the target; the clients of the source learn it without its user and its parameters
-     * @throws IOException if the directory for temporary files has no room for two backups
-     * @throws TransferRefusedException if the target is not empty, a place {@linkplain io.quorate.backup.Doubt looks
-     *     wrong}, or a loss is not confirmed
-     * @throws OutcomeUnknownException if a backend fails, and the move cannot be undone
-     * @throws QuorateException if a backend does not serve
-     */
-    public RestoreResult move(String uri, BackupOptions options) throws IOException, InterruptedException {
-        return backups().move(requireNonNull(uri, "uri"), requireNonNull(options, "options"));
-    }
-
-    /**
-     * Moves the client's namespace as {@link #move(String, BackupOptions)} does, to a backend that stays the caller's
-     * to close.
-     *
-     * @param location describes the target to the clients of the source; must contain no secret
-     */
-    public RestoreResult move(Backend target, String location, BackupOptions options)
-            throws IOException, InterruptedException {
-        return backups()
-                .move(
-                        requireNonNull(target, "target"),
-                        requireNonNull(location, "location"),
-                        requireNonNull(options, "options"));
-    }
-
-    /**
-     * Lets clients use the namespace again after a move was killed. The target of that move stays closed.
-     *
-     * @return false if no move had begun
-     * @throws TransferRefusedException if the move has come so far that its target may serve clients, or the namespace
-     *     is unused
-     */
-    public boolean cancelMove() throws InterruptedException {
-        return backups().cancelMove();
-    }
-
-    /**
-     * Cancels a move as {@link #cancelMove()} does, and then gives its target the former state. No client may be
-     * configured for the target, because both then serve.
-     *
-     * @param target stays the caller's to close
-     * @throws TransferRefusedException also if the deletion of the target's entries has begun; the source then serves
-     */
-    public boolean cancelMove(Backend target) throws InterruptedException {
-        return backups().cancelMove(requireNonNull(target, "target"));
-    }
-
-    /**
-     * Gives the namespace the state that it had before an unfinished restore or move into it, and stops one that runs.
-     *
-     * @return false if none had begun
-     * @throws TransferRefusedException if the namespace is unused, or the deletion of its former entries has begun. The
-     *     message then names their backup
-     */
-    public boolean cancelRestore() throws InterruptedException {
-        return backups().cancelRestore();
-    }
-
-    private Backups backups() {
-        context.ensureNotClosing();
-        List<Key> queueRoots = List.of(
-                DistributedLock.ROOT,
-                DistributedReadWriteLock.ROOT,
-                DistributedSemaphore.ROOT,
-                LeaderElection.ROOT,
-                Membership.ROOT,
-                ScheduledJob.QUEUES,
-                ConfigPublisher.INSTANCES);
-        Backups.Recipes recipes = new Backups.Recipes(
-                queueRoots,
-                entry -> StoredTask.portableValue(entry)
-                        .or(() -> PortableConfig.portableValue(entry))
-                        .or(() -> AuditLog.portableValue(entry)));
-        return new Backups(context, requests.backend(), requests.sessionOptions(), recipes);
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Incubating;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Doubt;
 import io.quorate.embedded.log.StorageException;
@@ -125,6 +126,7 @@ public final class ClusterRecovery implements AutoCloseable {
      *
      * @throws io.quorate.backup.TransferRefusedException for a {@link Doubt} that the options do not allow
      */
+    @Incubating
     public void check(BackupOptions options) {
         if (survivor.isOutdated()) {
             raise(
@@ -174,6 +176,7 @@ public final class ClusterRecovery implements AutoCloseable {
      * @throws DataDirectoryException if the disk is full or fails
      * @throws IllegalStateException if the clock cannot be right, or this method was called before
      */
+    @Incubating
     public long complete(BackupOptions options) {
         return complete(options, "", "");
     }
@@ -182,6 +185,7 @@ public final class ClusterRecovery implements AutoCloseable {
      * Like {@link #complete(BackupOptions)}, with an operator's name and reason for the audit log of the root
      * namespace.
      */
+    @Incubating
     public long complete(BackupOptions options, String operator, String reason) {
         if (isUsed) {
             throw new IllegalStateException("this recovery is over; open the directory again");

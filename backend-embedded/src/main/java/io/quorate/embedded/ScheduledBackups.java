@@ -1,10 +1,10 @@
 package io.quorate.embedded;
 
-import io.quorate.Admin;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.BackupSummary;
+import io.quorate.backup.Backups;
 import io.quorate.backup.DamagedBackupException;
 import io.quorate.backup.Doubt;
 import io.quorate.backup.TransferRefusedException;
@@ -145,7 +145,7 @@ final class ScheduledBackups {
                 Quorate client = Quorate.builder()
                         .ownerName("backup of member " + member)
                         .openLazily(backend)) {
-            written = client.admin()
+            written = Backups.of(client.admin())
                     .backup(
                             file,
                             BackupOptions.builder()
@@ -184,7 +184,7 @@ final class ScheduledBackups {
     private static Optional<Path> newestWithData(List<Path> newestFirst) throws IOException, InterruptedException {
         for (Path file : newestFirst) {
             try {
-                if (Admin.checkBackup(file).values() > 0) {
+                if (Backups.check(file).values() > 0) {
                     return Optional.of(file);
                 }
             } catch (DamagedBackupException e) {
@@ -208,7 +208,7 @@ final class ScheduledBackups {
     /** A cluster that has lost its data and begun again must not delete the backups of that data. */
     private static boolean isReplacedBy(BackupSummary written, Path old) throws IOException, InterruptedException {
         try {
-            return Admin.checkBackup(old).revision() <= written.revision();
+            return Backups.check(old).revision() <= written.revision();
         } catch (DamagedBackupException e) {
             return true;
         }

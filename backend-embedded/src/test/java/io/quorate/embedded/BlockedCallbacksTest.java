@@ -48,9 +48,7 @@ final class BlockedCallbacksTest {
             "Quorate.Builder.listener",
             // These use no thread of a client.
             "FencingGate.*",
-            "GuardedBackend.onChange",
-            // A transfer is a blocking call of an operator.
-            "BackupOptions.*");
+            "GuardedBackend.onChange");
 
     private final EmbeddedEnsemble ensemble =
             EmbeddedEnsemble.of(EnsembleOptions.builder(1).build());

@@ -10,6 +10,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Backups;
 import io.quorate.backup.Doubt;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
@@ -177,8 +178,8 @@ final class ClusterRecoveryTest {
                     .clientsStopped(true)
                     .allow(Doubt.EMPTY_SOURCE)
                     .build();
-            client.admin().backup(file, options);
-            client.admin().restore(file, options);
+            Backups.of(client.admin()).backup(file, options);
+            Backups.of(client.admin()).restore(file, options);
             client.commit(Commit.builder().create(key, Bytes.EMPTY).build());
             before = client.get(key).orElseThrow();
         }

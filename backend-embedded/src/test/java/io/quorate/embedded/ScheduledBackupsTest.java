@@ -9,6 +9,7 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Backups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,7 +108,7 @@ final class ScheduledBackupsTest {
             client.atomicLong("sum").addAndGet(1);
             ScheduledBackups schedule = scheduleOf(source);
             pass(schedule, 2);
-            client.admin().move(target.backend(), "elsewhere", BackupOptions.defaults());
+            Backups.of(client.admin()).move(target.backend(), "elsewhere", BackupOptions.defaults());
 
             pass(schedule, 4);
 

@@ -1,9 +1,9 @@
 package io.quorate.benchmarks;
 
-import io.quorate.Admin;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Backups;
 import io.quorate.backup.Doubt;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
@@ -62,7 +62,7 @@ final class BackupTimes {
                         "On %s with %d processors: %,d entries with values of %d bytes, a file of %d MiB.",
                         LocalDate.now(ZoneOffset.UTC),
                         Runtime.getRuntime().availableProcessors(),
-                        Admin.checkBackup(file).entries(),
+                        Backups.check(file).entries(),
                         Client.VALUE_SIZE,
                         Files.size(file) >> 20),
                 "",
@@ -163,9 +163,9 @@ final class BackupTimes {
                     .build();
             try (Quorate client = Quorate.builder().openLazily(member.backend())) {
                 if (methodAndFile[0].equals("backup")) {
-                    client.admin().backup(Path.of(methodAndFile[1]), options);
+                    Backups.of(client.admin()).backup(Path.of(methodAndFile[1]), options);
                 } else {
-                    client.admin().restore(Path.of(methodAndFile[1]), options);
+                    Backups.of(client.admin()).restore(Path.of(methodAndFile[1]), options);
                 }
             }
         }

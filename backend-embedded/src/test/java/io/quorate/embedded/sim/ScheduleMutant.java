@@ -1,6 +1,7 @@
 package io.quorate.embedded.sim;
 
 import io.quorate.Quorate;
+import io.quorate.backup.Backups;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.member.RuntimeFlaw;
 import io.quorate.embedded.sim.recipes.BackupRun;
@@ -111,8 +112,9 @@ record ScheduleMutant(String name, Kind kind, List<Mutation> mutations, String f
      */
     @Nullable
     Detection search(long pinned, int schedules) throws IOException, ReflectiveOperationException {
-        MutatedClasses classes =
-                mutations.isEmpty() ? null : MutatedClasses.with(mutations, Quorate.class, EmbeddedEnsemble.class);
+        MutatedClasses classes = mutations.isEmpty()
+                ? null
+                : MutatedClasses.with(mutations, Quorate.class, Backups.class, EmbeddedEnsemble.class);
         LongStream others = LongStream.iterate(1, seed -> seed + 1)
                 .filter(seed -> kind != Kind.RECIPES || new RecipeRun(seed).hasWorkload(only))
                 .limit(schedules)

@@ -13,7 +13,6 @@ import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.VirtualTime;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +26,6 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 final class FaultyUser {
 
     final Misbehaviour fault;
-    final Path directory;
     final Quorate other;
     final BackendFixture fixture;
     final VirtualTime time;
@@ -42,11 +40,9 @@ final class FaultyUser {
     FaultyUser(
             Misbehaviour fault,
             BackendFixture fixture,
-            Path directory,
             Quorate other,
             BiFunction<Backend, UnaryOperator<Quorate.Builder>, Quorate> open) {
         this.fault = fault;
-        this.directory = directory;
         this.fixture = fixture;
         this.time = fixture.virtualTime().orElseThrow();
         this.other = other;

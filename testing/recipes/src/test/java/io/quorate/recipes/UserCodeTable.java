@@ -83,7 +83,7 @@ final class UserCodeTable {
     private UserCodeTable() {}
 
     static Stream<Row> rows() {
-        return Stream.of(tasks(), leaders(), locks(), values(), configs(), calls(), BackupCallbacks.rows())
+        return Stream.of(tasks(), leaders(), locks(), values(), configs(), calls())
                 .flatMap(List::stream);
     }
 

@@ -8,11 +8,9 @@ import io.quorate.spi.testing.ModelFixture;
 import io.quorate.spi.testing.VirtualTime;
 import io.quorate.support.Gate;
 import io.quorate.testing.RecipeContract;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,14 +35,10 @@ final class UserCodeTest extends RecipeContract {
 
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("cases")
-    void recipeKeepsItsPromises(UserCodeTable.Row row, Misbehaviour fault, @TempDir Path directory) {
+    void recipeKeepsItsPromises(UserCodeTable.Row row, Misbehaviour fault) {
         VirtualTime time = fixture().virtualTime().orElseThrow();
         FaultyUser user = new FaultyUser(
-                fault,
-                fixture(),
-                directory,
-                open("healthy"),
-                (backend, change) -> open(backend, change.apply(options("faulty"))));
+                fault, fixture(), open("healthy"), (backend, change) -> open(backend, change.apply(options("faulty"))));
         try {
             row.scenario().accept(user);
             assertThat(user.hasMisbehaved()).as("the callback ran").isTrue();

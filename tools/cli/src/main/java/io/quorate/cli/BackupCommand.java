@@ -3,6 +3,7 @@ package io.quorate.cli;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.BackupSummary;
+import io.quorate.backup.Backups;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class BackupCommand implements Callable<Integer> {
         try (Quorate quorate = parent.openLazily()) {
             return transfer.run(dialog, () -> {
                 TransferDialog.checkSourceExists(parent, options);
-                BackupSummary summary = quorate.admin().backup(file, options);
+                BackupSummary summary = Backups.of(quorate.admin()).backup(file, options);
                 dialog.say("wrote " + file.toAbsolutePath());
                 print(summary, parent.output());
             });

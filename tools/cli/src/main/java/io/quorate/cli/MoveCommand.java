@@ -1,8 +1,8 @@
 package io.quorate.cli;
 
-import io.quorate.Admin;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Backups;
 import io.quorate.backup.RestoreResult;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
@@ -55,16 +55,17 @@ final class MoveCommand implements Callable<Integer> {
         }
         Credentials given = credentials.with(parent.environment());
         try (Quorate quorate = cancel ? parent.openWithoutSetup() : parent.openLazily()) {
-            return transfer.run(dialog, cancel ? () -> cancel(quorate, given) : () -> move(quorate.admin(), given));
+            return transfer.run(
+                    dialog, cancel ? () -> cancel(quorate, given) : () -> move(Backups.of(quorate.admin()), given));
         }
     }
 
-    private void move(Admin admin, Credentials given) throws IOException, InterruptedException {
+    private void move(Backups backups, Credentials given) throws IOException, InterruptedException {
         BackupOptions options = target.addTo(transfer.options(dialog)).build();
         TransferDialog.checkSourceExists(parent, options);
         RestoreResult result = given.isEmpty()
-                ? admin.move(to, options)
-                : admin.move(parent.backend(to, given), to.replaceFirst("\\?.*", ""), options);
+                ? backups.move(to, options)
+                : backups.move(parent.backend(to, given), to.replaceFirst("\\?.*", ""), options);
         TargetOptions.print(result, dialog, parent.output());
     }
 
@@ -72,7 +73,7 @@ final class MoveCommand implements Callable<Integer> {
         transfer.ifInterrupted("the source and the target may still be closed");
         boolean cancelled;
         if (to.isEmpty()) {
-            cancelled = quorate.admin().cancelMove();
+            cancelled = Backups.of(quorate.admin()).cancelMove();
             dialog.say("note: a target stays closed until you also give --to");
         } else {
             String uri = Uris.deferringSetup(Uris.existing(to));
@@ -80,7 +81,7 @@ final class MoveCommand implements Callable<Integer> {
                 dialog.say("target: "
                         + Place.nameOf(
                                 backend, quorate.context().sessionOptions().namespace()));
-                cancelled = quorate.admin().cancelMove(backend);
+                cancelled = Backups.of(quorate.admin()).cancelMove(backend);
             }
         }
         parent.output().line(cancelled ? "the move is cancelled" : "no move is in progress", cancelled);

@@ -1,8 +1,8 @@
 package io.quorate.cli;
 
-import io.quorate.Admin;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Backups;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -62,7 +62,7 @@ final class RestoreCommand implements Callable<Integer> {
             throw new IllegalArgumentException("name the backup, as in: quorate restore shop.backup");
         }
         if (check) {
-            BackupCommand.print(Admin.checkBackup(backup), parent.output());
+            BackupCommand.print(Backups.check(backup), parent.output());
             return 0;
         }
         BackupOptions options =
@@ -70,7 +70,8 @@ final class RestoreCommand implements Callable<Integer> {
         try (Quorate quorate = parent.openLazily()) {
             return transfer.run(
                     dialog,
-                    () -> TargetOptions.print(quorate.admin().restore(backup, options), dialog, parent.output()));
+                    () -> TargetOptions.print(
+                            Backups.of(quorate.admin()).restore(backup, options), dialog, parent.output()));
         }
     }
 
@@ -78,7 +79,7 @@ final class RestoreCommand implements Callable<Integer> {
         try (Quorate quorate = parent.openWithoutSetup()) {
             transfer.ifInterrupted("the namespace may still be closed");
             return transfer.run(dialog, () -> {
-                boolean cancelled = quorate.admin().cancelRestore();
+                boolean cancelled = Backups.of(quorate.admin()).cancelRestore();
                 parent.output().line(cancelled ? "the restore is cancelled" : "no restore is in progress", cancelled);
             });
         }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.quorate.AuditRecord;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Backups;
 import io.quorate.backup.Progress;
 import io.quorate.cli.TestBackends.Kind;
 import io.quorate.support.Gate;
@@ -49,7 +50,8 @@ final class AuditTransferTest {
                 .build();
 
         try (Quorate client = Quorate.builder().openLazily(source)) {
-            assertThatThrownBy(() -> client.admin().move(target, failing)).hasMessageContaining("on purpose");
+            assertThatThrownBy(() -> Backups.of(client.admin()).move(target, failing))
+                    .hasMessageContaining("on purpose");
         }
 
         assertThat(records(source))

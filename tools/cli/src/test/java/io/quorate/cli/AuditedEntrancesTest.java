@@ -58,7 +58,7 @@ final class AuditedEntrancesTest {
             + "|backup|log (check|dump|salvage)|generate-completion|\\w+ (list|show)|config (get|watch|export|history|diff|status)";
 
     private static final String READING_METHODS =
-            "watch.*|asOperator|context|auditLog|describe|place|placeName|catalog|sessions|backup|checkBackup";
+            "watch.*|asOperator|context|auditLog|describe|place|placeName|catalog|sessions|backend";
 
     @TempDir
     Path directory;
@@ -186,8 +186,6 @@ final class AuditedEntrancesTest {
         ana().delete(Admin.Kind.ATOMIC_LONG, "visits").join();
         assertOneRecord("delete", "ana");
 
-        // AuditTransferTest and BackupTest check the records of these.
-        covered.addAll(List.of("restore", "move", "cancelMove", "cancelRestore"));
         assertThat(methods(Admin.class).filter(name -> !name.matches(READING_METHODS)))
                 .hasSameElementsAs(covered);
         assertThat(methods(EnsembleMemberMXBean.class))

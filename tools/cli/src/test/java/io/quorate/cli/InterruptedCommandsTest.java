@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorate.Admin;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.backup.Backups;
 import io.quorate.cli.TestBackends.Kind;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -124,7 +124,7 @@ final class InterruptedCommandsTest {
 
             Object[] backup = {"backup", file, "--uri", source, "--yes"};
             kill(1_200, backup);
-            assertThat(!Files.exists(file) || Admin.checkBackup(file).entries() > ENTRIES)
+            assertThat(!Files.exists(file) || Backups.check(file).entries() > ENTRIES)
                     .isTrue();
             run(0, backup);
 
@@ -165,14 +165,14 @@ final class InterruptedCommandsTest {
             Path file = disk.resolve("shop.backup");
             run(0, "backup", file, "--uri", source);
 
-            failsAndThenFinishes(disk, () -> Admin.checkBackup(file), "backup", file, "--uri", source, "--yes");
+            failsAndThenFinishes(disk, () -> Backups.check(file), "backup", file, "--uri", source, "--yes");
             String target = backends.create(Kind.EMBEDDED);
             failsAndThenFinishes(disk, () -> TestBackends.token(source), "move", "--uri", source, "--to", target);
             assertComplete(target, token);
 
             String uri = "embedded:" + disk.resolve("data");
             failsAndThenFinishes(
-                    disk, () -> Admin.checkBackup(file), "restore", file, "--uri", uri, "--clients-stopped", "--yes");
+                    disk, () -> Backups.check(file), "restore", file, "--uri", uri, "--clients-stopped", "--yes");
             Object[] recover = {"recover", disk.resolve("data"), "--yes", "--clients-stopped"};
             failsAndThenFinishes(disk, () -> run(0, "recover", "--check", disk.resolve("data")), recover);
             assertComplete(uri, token);

@@ -8,6 +8,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Backups;
 import io.quorate.backup.Progress;
 import io.quorate.cli.TestBackends.Kind;
 import io.quorate.embedded.EnsembleMember;
@@ -136,7 +137,7 @@ final class LostDataPageTest {
         readSection("Restore a backup");
         try (Quorate lost = Quorate.open("embedded:")) {
             lost.atomicLong("sold").addAndGet(42);
-            lost.admin().backup(directory.resolve("orders.backup"));
+            Backups.of(lost.admin()).backup(directory.resolve("orders.backup"));
         }
         String uri = backends.create(Kind.EMBEDDED);
         places.put("zookeeper://localhost:2181", uri);
@@ -201,7 +202,8 @@ final class LostDataPageTest {
                 .build();
         try (Quorate operator = Quorate.open(source)) {
             operator.atomicLong("sold").addAndGet(1);
-            assertThatThrownBy(() -> operator.admin().move(target, options)).isInstanceOf(InternalError.class);
+            assertThatThrownBy(() -> Backups.of(operator.admin()).move(target, options))
+                    .isInstanceOf(InternalError.class);
         }
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
+import io.quorate.backup.Backups;
 import io.quorate.backup.TransferRefusedException;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
@@ -112,7 +113,7 @@ final class ReleaseDataTest {
         ReleaseFiles.unpack(release.resolve("files.zip"), directory);
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1).start()) {
             try (Quorate operator = Quorate.open(ensemble.backend())) {
-                operator.admin()
+                Backups.of(operator.admin())
                         .restore(
                                 directory.resolve("shop.backup"),
                                 ReleaseFiles.backupOptions().build());
@@ -187,14 +188,14 @@ final class ReleaseDataTest {
             client.commit(Commit.builder()
                     .create(key, Bytes.utf8("quorate generation 2\n"))
                     .build());
-            assertThatThrownBy(() -> client.admin().backup(file))
+            assertThatThrownBy(() -> Backups.of(client.admin()).backup(file))
                     .isInstanceOf(TransferRefusedException.class)
                     .hasMessageContainingAll(key.toString(), "newer release");
 
             client.commit(Commit.builder()
                     .update(key, Bytes.utf8("a value of the user"))
                     .build());
-            assertThat(client.admin()
+            assertThat(Backups.of(client.admin())
                             .backup(file, ReleaseFiles.backupOptions().build())
                             .entries())
                     .isEqualTo(2);

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.backup.Backups;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.postgres.PostgresBackend;
@@ -66,10 +67,12 @@ final class ReleaseWriter {
             old.fill(files);
             Files.write(release.resolve("entries.txt"), StoredEntries.forms(old.client));
             Path backup = files.resolve("shop.backup");
-            old.client.admin().backup(backup, ReleaseFiles.backupOptions().build());
+            Backups.of(old.client.admin())
+                    .backup(backup, ReleaseFiles.backupOptions().build());
             try (Quorate other = Quorate.open("embedded:")) {
                 // Leaves its note beside the backup.
-                other.admin().restore(backup, ReleaseFiles.backupOptions().build());
+                Backups.of(other.admin())
+                        .restore(backup, ReleaseFiles.backupOptions().build());
             }
             ReleaseFiles.pack(files, release.resolve("files.zip"));
         }
@@ -86,8 +89,10 @@ final class ReleaseWriter {
             try (Quorate operator = Quorate.open(member.backend())) {
                 // A restore begins a generation, on which all later tokens depend.
                 Path empty = newDirectory().resolve("empty.backup");
-                operator.admin().backup(empty, ReleaseFiles.backupOptions().build());
-                operator.admin().restore(empty, ReleaseFiles.backupOptions().build());
+                Backups.of(operator.admin())
+                        .backup(empty, ReleaseFiles.backupOptions().build());
+                Backups.of(operator.admin())
+                        .restore(empty, ReleaseFiles.backupOptions().build());
             }
             try (OldInstance old = new OldInstance(member.backend())) {
                 old.fill(newDirectory());

@@ -10,6 +10,7 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Backups;
 import io.quorate.backup.Doubt;
 import io.quorate.cli.TestBackends.Kind;
 import io.quorate.embedded.EmbeddedEnsemble;
@@ -67,7 +68,8 @@ final class RestoreTest {
         try (Quorate client = Quorate.open(source)) {
             shop.fill(client);
             InstantSource hourAgo = InstantSource.offset(InstantSource.system(), Duration.ofHours(-1));
-            client.admin().backup(file(), BackupOptions.builder().clock(hourAgo).build());
+            Backups.of(client.admin())
+                    .backup(file(), BackupOptions.builder().clock(hourAgo).build());
             client.atomicLong("sold").addAndGet(1_000);
             shop.work(client);
         }
@@ -133,13 +135,14 @@ final class RestoreTest {
                 Quorate client = Quorate.open(from + "/eu/shop")) {
             foreign.create("/foreign", new byte[] {1}, ZooDefs.Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT);
             shop.fill(client);
-            assertThat(operator.admin().backup(file()).accessLists()).isOne();
+            assertThat(Backups.of(operator.admin()).backup(file()).accessLists())
+                    .isOne();
             shop.work(client);
         }
         long ofUnusedNamespace = token(from + "/new");
 
         try (Quorate operator = inProcess ? Quorate.open(target.backend()) : Quorate.open(to)) {
-            operator.admin()
+            Backups.of(operator.admin())
                     .restore(
                             file(), BackupOptions.builder().clientsStopped(true).build());
         }
@@ -154,7 +157,8 @@ final class RestoreTest {
         }
         assertThat(token(to + "/new")).isGreaterThan(ofUnusedNamespace);
         try (Quorate operator = Quorate.open(BACKENDS.create(Kind.POSTGRESQL))) {
-            assertThatThrownBy(() -> operator.admin().restore(file())).hasMessageContaining("lose their access lists");
+            assertThatThrownBy(() -> Backups.of(operator.admin()).restore(file()))
+                    .hasMessageContaining("lose their access lists");
         }
     }
 
@@ -172,7 +176,9 @@ final class RestoreTest {
                 IntStream.range(first, first + 100).forEach(i -> commit.create(account(i), Bytes.EMPTY));
                 client.commit(commit.build());
             }
-            long all = client.admin().backup(directory.resolve("before")).entries();
+            long all = Backups.of(client.admin())
+                    .backup(directory.resolve("before"))
+                    .entries();
             // The backup has read some of these entries when they vanish, and others not yet.
             Commit.Builder deletion = Commit.builder();
             IntStream.range(0, 100).forEach(i -> deletion.delete(account(i * ACCOUNTS / 100)));
@@ -185,7 +191,8 @@ final class RestoreTest {
                     })
                     .build();
 
-            assertThat(client.admin().backup(file(), options).entries()).isIn(all, all - 100);
+            assertThat(Backups.of(client.admin()).backup(file(), options).entries())
+                    .isIn(all, all - 100);
             assertThat(isDeleted).isTrue();
         }
     }
@@ -207,7 +214,7 @@ final class RestoreTest {
                     CompletableFuture.supplyAsync(() -> transfer(client, over), task -> new Thread(task).start());
             try {
                 for (int i = 0; i < 3; i++) {
-                    client.admin().backup(directory.resolve("backup-" + i));
+                    Backups.of(client.admin()).backup(directory.resolve("backup-" + i));
                 }
             } finally {
                 over.set(true);
@@ -217,7 +224,7 @@ final class RestoreTest {
 
         for (int i = 0; i < 3; i++) {
             try (Quorate restored = Quorate.open("embedded:")) {
-                restored.admin()
+                Backups.of(restored.admin())
                         .restore(
                                 directory.resolve("backup-" + i),
                                 BackupOptions.builder()

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Backups;
 import io.quorate.cli.TestBackends.Kind;
 import io.quorate.cli.TransferScene.Result;
 import io.quorate.cli.TransferScene.Transfer;
@@ -387,8 +388,8 @@ final class TransferMistakesTest {
         List<String> notices = new ArrayList<>();
         BackupOptions options = BackupOptions.builder().notices(notices::add).build();
         try (Quorate client = Quorate.open("embedded:")) {
-            assertThatThrownBy(
-                            () -> client.admin().move("postgresql://app@db/shop?sslmode=require&schema=other", options))
+            assertThatThrownBy(() -> Backups.of(client.admin())
+                            .move("postgresql://app@db/shop?sslmode=require&schema=other", options))
                     .hasMessageContaining("empty-source");
         }
         assertThat(notices).containsExactly("target: postgresql://db/shop?schema=other, namespace /");

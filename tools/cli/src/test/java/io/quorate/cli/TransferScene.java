@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Backups;
 import io.quorate.lease.LockLease;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -71,7 +72,7 @@ final class TransferScene implements AutoCloseable {
         this.file = directory.resolve("orders.backup");
         try (Quorate client = open(this.source)) {
             client.atomicLong("sold").addAndGet(CURRENT);
-            client.admin().backup(file);
+            Backups.of(client.admin()).backup(file);
             tokens.put(this.source, TestBackends.token(client));
         }
         if (replaces()) {
@@ -213,7 +214,7 @@ final class TransferScene implements AutoCloseable {
 
     long counterIn(Path backup) throws Exception {
         try (Quorate client = open("embedded:")) {
-            client.admin()
+            Backups.of(client.admin())
                     .restore(
                             backup, BackupOptions.builder().clientsStopped(true).build());
             return client.atomicLong("sold").get();

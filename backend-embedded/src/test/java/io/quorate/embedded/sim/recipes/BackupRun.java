@@ -5,6 +5,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Backups;
 import io.quorate.backup.Doubt;
 import io.quorate.embedded.sim.SimRandom;
 import io.quorate.embedded.sim.SimulatedEngine;
@@ -125,7 +126,8 @@ public final class BackupRun {
         do {
             begun = engine.committedIndex();
         } while (!succeeds(
-                "backup", (admin, operator) -> admin.backup(file, options().build())));
+                "backup",
+                (commands, operator) -> commands.backup(file, options().build())));
         Saved saved = new Saved(file, contentOf(file));
         checkOneRevision(saved.data(), begun);
         backups.add(saved);
@@ -144,9 +146,9 @@ public final class BackupRun {
             options.tokensAbove(Generation.revisionAt(START.plus(Duration.ofDays(14))));
         }
         Bytes before = generation();
-        while (!succeeds("restore", (admin, operator) -> admin.restore(file, options.build()))) {
+        while (!succeeds("restore", (commands, operator) -> commands.restore(file, options.build()))) {
             // A command that seems to have failed may have opened the new generation.
-            if (cancels((admin, operator) -> admin.cancelRestore())
+            if (cancels((commands, operator) -> commands.cancelRestore())
                     && generation().equals(before)) {
                 sightings.add(BackupEvent.RESTORE_CANCELLED);
                 return;
@@ -167,7 +169,7 @@ public final class BackupRun {
                 .build();
         boolean isDone = false;
         while (!isDone) {
-            isDone = succeeds("restore after a loss", (admin, operator) -> admin.restore(file, options));
+            isDone = succeeds("restore after a loss", (commands, operator) -> commands.restore(file, options));
         }
         Map<String, String> restored = dataAt(home, engine.committedIndex());
         if (!restored.equals(saved.data())) {
@@ -181,10 +183,10 @@ public final class BackupRun {
     private void move() {
         Key target = formerHome != null && random.chance(0.6) ? formerHome : newPlace();
         long begun = engine.committedIndex();
-        OperatorProcess.Command move = (admin, operator) ->
-                admin.move(operator.backendOf(target), target.name(), options().build());
+        OperatorProcess.Command move = (commands, operator) -> commands.move(
+                operator.backendOf(target), target.name(), options().build());
         while (!succeeds("move to " + target, move)) {
-            if (cancels((admin, operator) -> admin.cancelMove(operator.backendOf(target)))) {
+            if (cancels((commands, operator) -> commands.cancelMove(operator.backendOf(target)))) {
                 sightings.add(BackupEvent.MOVE_CANCELLED);
                 return;
             }
@@ -298,7 +300,8 @@ public final class BackupRun {
             Quorate client = Quorate.builder()
                     .callbackExecutor(model.time().newEventLoop("reader"))
                     .openLazily(model.backend());
-            client.admin().restore(copyOf(file), options().clientsStopped(true).build());
+            Backups.of(client.admin())
+                    .restore(copyOf(file), options().clientsStopped(true).build());
             model.await(client.closeAsync());
             Session session = model.await(model.backend()
                     .open(model.options("reader").toBuilder()

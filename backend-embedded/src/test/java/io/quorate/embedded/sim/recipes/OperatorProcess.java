@@ -2,7 +2,6 @@ package io.quorate.embedded.sim.recipes;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.Admin;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
@@ -10,6 +9,7 @@ import io.quorate.Op;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
+import io.quorate.backup.Backups;
 import io.quorate.embedded.sim.ClientProcess;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.spi.Backend;
@@ -33,14 +33,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated process that runs one blocking command of {@link Admin}. The simulation advances while the command waits,
- * so that no second thread is needed. Namespaces of the one ensemble stand for backends.
+ * A simulated process that runs one blocking command of {@link Backups}. The simulation advances while the command
+ * waits, so that no second thread is needed. Namespaces of the one ensemble stand for backends.
  */
 final class OperatorProcess implements ClientProcess.Resident {
 
     /** A blocking call. */
     interface Command {
-        void run(Admin admin, OperatorProcess operator) throws IOException, InterruptedException;
+        void run(Backups commands, OperatorProcess operator) throws IOException, InterruptedException;
     }
 
     /** The operator kills a command that waits this long for one answer. */
@@ -74,7 +74,7 @@ final class OperatorProcess implements ClientProcess.Resident {
                 .callbackExecutor(new SteppingLoop())
                 .openLazily(backendOf(place));
         try {
-            command.run(client.admin(), this);
+            command.run(Backups.of(client.admin()), this);
             result = "succeeded";
             return Optional.empty();
         } catch (InterruptedException | ClosedByInterruptException e) {

@@ -230,10 +230,10 @@ public enum RecipeBug {
         static final String LOADER = "recipes/config/RevisionLoader.java";
         static final String HEALTH = "recipes/config/HealthProbe.java";
         static final String ROLLOUT = "recipes/config/RolloutRun.java";
-        static final String BACKUP = "recipes/backup/internal/Backup.java";
-        static final String BACKUPS = "recipes/backup/internal/Backups.java";
-        static final String RESTORE = "recipes/backup/internal/Restore.java";
-        static final String MOVE = "recipes/backup/internal/Move.java";
+        static final String BACKUP = "tools/backup/backup/internal/Backup.java";
+        static final String BACKUPS = "tools/backup/backup/internal/Transfers.java";
+        static final String RESTORE = "tools/backup/backup/internal/Restore.java";
+        static final String MOVE = "tools/backup/backup/internal/Move.java";
         static final String SESSION_CORE = "backend-embedded/embedded/session/SessionCore.java";
         static final String DELIVERIES = "backend-embedded/embedded/session/WatchDeliveries.java";
     }
@@ -242,7 +242,8 @@ public enum RecipeBug {
     private final Mutation mutation;
 
     RecipeBug(String source, String find, String replace) {
-        this.mutation = new Mutation(source.replaceFirst("/", "/src/main/java/io/quorate/"), find, replace);
+        this.mutation =
+                new Mutation(source.replaceFirst("^(tools/)?[^/]+", "$0/src/main/java/io/quorate"), find, replace);
     }
 
     /** Returns the change of the sources. */

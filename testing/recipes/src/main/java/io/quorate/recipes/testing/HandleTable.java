@@ -81,7 +81,8 @@ final class HandleTable {
         Key key = Key.of(NAME);
         return List.of(
                 row(Quorate.class, Setup::client).reads("admin", "context"),
-                row(Admin.class, setup -> setup.client().admin()).reads("asOperator", "context", "placeName"),
+                row(Admin.class, setup -> setup.client().admin())
+                        .reads("asOperator", "backend", "context", "placeName"),
                 watcher(
                         "entries",
                         setup -> setup.client().watch(key),

@@ -8,7 +8,6 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
-import io.quorate.backup.BackupOptions;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.config.ConfigCodec;
@@ -65,7 +64,6 @@ final class SampleCalls {
                 new IllegalStateException("sample"),
                 new Endpoint("localhost", 1),
                 Schedule.every(Duration.ofDays(1)),
-                BackupOptions.defaults(),
                 new Entry(KEY, null, 1, 1, null, Instant.EPOCH),
                 ValueCodec.text(),
                 ConfigCodec.raw(),

@@ -93,7 +93,7 @@ final class AbandonedCallsTest {
         return exits;
     }
 
-    /** Leaves out transfers, which {@code AbandonedTransfersTest} covers, and the opening of a URI. */
+    /** Leaves out the opening of a URI. */
     private static boolean blocksOnTheModel(Method method) {
         if (method.getDeclaringClass() == Admin.class) {
             // These futures end with the operation timeout.

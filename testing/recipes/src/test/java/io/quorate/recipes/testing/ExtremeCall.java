@@ -2,7 +2,6 @@ package io.quorate.recipes.testing;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.Admin;
 import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.Quorate;
@@ -136,9 +135,8 @@ final class ExtremeCall {
     private void passOn(Object value, int depth) {
         for (Executable member : api) {
             Class<?>[] types = member.getParameterTypes();
-            // Backups need real time, and many methods take a key or bytes, which have their own limits.
+            // Many methods take a key or bytes, which have their own limits.
             if (member instanceof Method
-                    && member.getDeclaringClass() != Admin.class
                     && !(value instanceof Key || value instanceof Bytes || value instanceof RecipeHost)) {
                 for (int i = 0; i < types.length; i++) {
                     if (types[i].isInstance(value) && types[i].getName().startsWith("io.quorate.")) {

@@ -8,7 +8,6 @@ import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
-import io.quorate.backup.BackupOptions;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.breaker.GuardedBackend;
 import io.quorate.breaker.GuardedBackendOptions;
@@ -158,7 +157,6 @@ final class SampleModel implements AutoCloseable {
                 FencingGate.resumeAt(1),
                 ConfigEntries.ofText(Map.of()),
                 new SessionClosedException("sample"),
-                BackupOptions.builder(),
                 Commit.builder(),
                 new Op.Delete(Key.of("sample"), Op.ANY_REVISION),
                 GuardedBackendOptions.builder().build(),

@@ -125,9 +125,9 @@ public final class ArchitectureRules {
                         "packages in a cycle can only be read together: move what both need below them, or pass it in");
     }
 
-    /** Returns the condition that a class is {@code Quorate} or {@code Admin}, or is nested in one of them. */
+    /** Returns the condition that a class is {@code Quorate}, {@code Admin} or {@code Backups}, or is nested in one. */
     public static DescribedPredicate<JavaClass> isEntryPoint() {
-        return isOneOf(List.of("io.quorate.Quorate", "io.quorate.Admin"));
+        return isOneOf(List.of("io.quorate.Quorate", "io.quorate.Admin", "io.quorate.backup.Backups"));
     }
 
     /** Returns the rule that only the named classes read a clock or sleep. */

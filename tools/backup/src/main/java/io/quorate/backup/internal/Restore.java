@@ -1,0 +1,290 @@
+package io.quorate.backup.internal;
+
+import io.quorate.Bytes;
+import io.quorate.Entry;
+import io.quorate.InvalidKeyException;
+import io.quorate.Key;
+import io.quorate.TooLargeException;
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.BackupSummary;
+import io.quorate.backup.Progress;
+import io.quorate.backup.TransferRefusedException;
+import io.quorate.backup.UnfinishedTransfer;
+import io.quorate.recipe.AuditedAction;
+import io.quorate.spi.Export;
+import io.quorate.spi.Generation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Writes a backup file into a namespace, as a new {@link Generation}. The caller runs the steps in order:
+ * {@link #check}, {@link #claim}, {@link #save}, {@link #load} and {@link Claim#activate}. Clients are refused from the
+ * claim to the activation. No entry changes before the load.
+ *
+ * <p>A restore does not continue where an interrupted one ended. It deletes that one's entries and begins again.
+ */
+final class Restore {
+
+    static final int REPORT_INTERVAL = 1000;
+    private static final int MAX_ACCESS_LISTS_IN_FLIGHT = 256;
+
+    private final OpenNamespace target;
+    private final BackupOptions options;
+    private final Questions questions;
+    private final Path saveDirectory;
+
+    private Optional<Claim> attempted = Optional.empty();
+    private long done;
+
+    Restore(OpenNamespace target, BackupOptions options, Questions questions, Path defaultDirectory) {
+        this.target = target;
+        this.options = options;
+        this.questions = questions;
+        this.saveDirectory = options.saveDirectory().orElse(defaultDirectory).toAbsolutePath();
+    }
+
+    // Before the first write.
+
+    /** Reads the whole file, and asks for the parts of it that the target cannot keep. */
+    BackupFile.Content check(BackupFile file) throws IOException, InterruptedException {
+        AtomicLong unfit = new AtomicLong();
+        AtomicReference<Key> example = new AtomicReference<>(Key.ROOT);
+        BackupFile.Content content = file.read((item, isPortable) -> {
+            if (!fits(item.entry())) {
+                unfit.incrementAndGet();
+                example.set(item.entry().key());
+            }
+        });
+        BackupSummary summary = content.summary();
+        confirm(
+                "size",
+                unfit.get(),
+                " entries are left out because their keys or values are too large for the target," + " such as "
+                        + example.get());
+        confirm(
+                "names",
+                summary.omitted(),
+                " nodes of other programs are left out because their names are not valid keys");
+        confirm(
+                "access",
+                target.support.hasAccessLists() ? 0 : summary.accessLists(),
+                " entries lose their access lists, so that each client of the target can read and change them");
+        return content;
+    }
+
+    private void confirm(String kind, long count, String loss) {
+        if (count > 0) {
+            questions.confirm(kind, count + loss);
+        }
+    }
+
+    private boolean fits(Entry entry) {
+        try {
+            Key location = target.session.location();
+            if (!location.isRoot()) {
+                location.resolve(entry.key().toString());
+            }
+            target.session.capabilities().check(entry.key(), entry.value());
+            return true;
+        } catch (InvalidKeyException | TooLargeException e) {
+            return false;
+        }
+    }
+
+    /** Checks that the entries of the target can be saved, if it has any. */
+    void checkCanSave(TargetCheck.Found found) {
+        if (found.data().entries() > 0 && !found.marker().has(Marker.WRITTEN)) {
+            try {
+                PrivateFiles.temporary(Optional.of(saveDirectory)).close();
+            } catch (IOException e) {
+                throw new TransferRefusedException(
+                        "nothing was changed, because the target's entries cannot be saved in " + saveDirectory + " ("
+                                + e + "); name another directory (--save-in)");
+            }
+        }
+    }
+
+    // The writes.
+
+    /**
+     * Closes the namespace to clients, and stops an earlier restore.
+     *
+     * @param floor the largest token that the data's former place may have handed out
+     * @param source identifies the backup or the move
+     */
+    Claim claim(TargetCheck.Found found, long floor, String source, AuditedAction action) throws InterruptedException {
+        Marker marker = target.marker();
+        if (!marker.value().equals(found.marker().value())) {
+            throw OpenNamespace.takenOver();
+        }
+        // Tokens that the target itself has handed out must not come again either.
+        long offset = Math.max(floor - marker.revision(), found.survey().largestOffset(target.outer()));
+        long start = marker.revision() + offset;
+        if (start > Generation.MAX_START) {
+            throw new TransferRefusedException("tokens would continue at " + start + ", which leaves no room for ids;"
+                    + " check the clock of this machine, and the file " + RestoreNote.NAME + " beside the backup");
+        }
+        Generation generation = new Generation(Generation.State.RESTORING, offset, start, source, "");
+        Claim claim = new Claim(target, marker, generation);
+        attempted = Optional.of(claim);
+        claim.take(action);
+        return claim;
+    }
+
+    /**
+     * Waits for the target's holders and saves its entries. Returns the file, which an earlier run may have written.
+     */
+    Optional<Path> save(Claim claim, TargetCheck check) throws IOException, InterruptedException {
+        TargetCheck.Found found = check.read();
+        if (!found.survey().tickets.isEmpty()) {
+            // Clients may write until they learn of the claim.
+            target.awaitRelease(found.survey().tickets, options);
+            found = check.read();
+        }
+        Optional<Path> saved = claim.found.replaced();
+        if (!claim.found.has(Marker.WRITTEN) && found.data().entries() > 0) {
+            check.checkMayReplace(found.data());
+            check.confirmDeletion(found);
+            Path file = ReplacedFile.newName(saveDirectory, target, options);
+            Backup backup = new Backup(target, options, Optional.of(saveDirectory));
+            PrivateFiles.replace(file, channel -> backup.writeTo(new BackupFile(channel, file.toString())));
+            saved = Optional.of(file);
+        }
+        saved.ifPresent(file -> options.notices().accept("the former entries of the target are saved in " + file));
+        return saved;
+    }
+
+    /** Replaces all entries by those of the file, and returns their number. */
+    long load(Claim claim, BackupFile file, BackupSummary expected, Optional<Path> saved)
+            throws IOException, InterruptedException {
+        CommitChain chain = claim.chain;
+        claim.reach(Marker.WRITTEN, saved.map(Path::toString).orElse(""));
+        Set<Key> kept = claim.clear(options);
+        done = 0;
+        read(file, expected, (item, isPortable) -> {
+            if (!kept.contains(item.entry().key())) {
+                chain.create(item.entry());
+            }
+            count(Progress.Step.RESTORING, expected.entries());
+        });
+        chain.flush();
+        Map<Key, List<Export.Grant>> accessLists = new TreeMap<>(Comparator.reverseOrder());
+        Map<List<Export.Grant>, List<Export.Grant>> shared = new HashMap<>();
+        read(file, expected, (item, isPortable) -> {
+            if (isPortable && !kept.contains(item.entry().key())) {
+                chain.update(item.entry());
+            }
+            if (!item.accessList().isEmpty() && target.support.hasAccessLists()) {
+                accessLists.put(item.entry().key(), shared.computeIfAbsent(item.accessList(), list -> list));
+            }
+        });
+        chain.flush();
+        // They come last, because they may forbid this session to write.
+        if (!accessLists.isEmpty()) {
+            try (OpenNamespace separate = target.openAnother()) {
+                restrict(separate, accessLists);
+            }
+        }
+        options.progress().accept(new Progress(Progress.Step.RESTORING, done, expected.entries()));
+        return done;
+    }
+
+    private void read(BackupFile file, BackupSummary expected, BackupFile.Visitor visitor)
+            throws IOException, InterruptedException {
+        BackupFile.Content content = file.read((item, isPortable) -> {
+            if (fits(item.entry())) {
+                visitor.visit(item, isPortable);
+            }
+        });
+        if (!content.summary().equals(expected)) {
+            throw file.damaged("it has changed during the restore", null);
+        }
+    }
+
+    private void count(Progress.Step step, long total) {
+        if (done++ % REPORT_INTERVAL == 0) {
+            options.progress().accept(new Progress(step, done - 1, total));
+        }
+    }
+
+    private static void restrict(OpenNamespace target, Map<Key, List<Export.Grant>> accessLists)
+            throws InterruptedException {
+        Deque<CompletableFuture<Void>> inFlight = new ArrayDeque<>();
+        try {
+            for (Map.Entry<Key, List<Export.Grant>> entry : accessLists.entrySet()) {
+                if (inFlight.size() == MAX_ACCESS_LISTS_IN_FLIGHT) {
+                    target.await("setting an access list", inFlight::remove);
+                }
+                inFlight.add(target.support.restrict(entry.getKey(), entry.getValue()));
+            }
+            while (!inFlight.isEmpty()) {
+                target.await("setting an access list", inFlight::remove);
+            }
+        } finally {
+            inFlight.forEach(request -> request.cancel(false));
+        }
+    }
+
+    void abandonWrites() {
+        attempted.ifPresent(claim -> claim.chain.abandon());
+    }
+
+    /** Cancels this restore unless it has changed an entry, and describes the target. */
+    Rollback.Undone undo() throws InterruptedException {
+        abandonWrites();
+        Marker marker = target.marker();
+        if (marker.isUntouched()
+                && attempted.isPresent()
+                && marker.has(attempted.get().chain.runKey())) {
+            Claim.cancel(target, marker);
+            marker = target.marker();
+        }
+        Bytes present = marker.value();
+        boolean isAsBefore = attempted
+                .map(claim -> claim.found.formerValue().equals(present))
+                .orElse(true);
+        return new Rollback.Undone(report(marker, isAsBefore), isAsBefore);
+    }
+
+    private UnfinishedTransfer report(Marker marker, boolean isAsBefore) {
+        boolean isClosed = marker.is(Generation.State.RESTORING);
+        if (isClosed && attempted.isPresent() && attempted.get().isTakenOverIn(marker)) {
+            return new UnfinishedTransfer(
+                    "another restore or move has closed the target " + target.name() + "; let that one end first",
+                    false,
+                    Optional.empty());
+        }
+        String state;
+        if (isClosed) {
+            state = marker.has(Marker.WRITTEN)
+                    ? "is closed to clients, and its entries are incomplete"
+                    : "is closed to clients, and has its former entries";
+        } else if (!isAsBefore) {
+            state = "is open, and has the new entries";
+        } else {
+            state = (marker.is(Generation.State.ACTIVE) ? "is open and " : "is ")
+                    + "as it was before: it has none of the new entries";
+        }
+        return new UnfinishedTransfer(
+                "the target " + target.name() + " " + state,
+                isClosed && marker.replaced().isEmpty(),
+                marker.replaced());
+    }
+
+    /** Describes the replaced entries for the audit log. */
+    static String describe(Optional<Path> saved) {
+        return saved.map(file -> "the entries saved in " + file).orElse("no entries");
+    }
+}
