@@ -48,6 +48,9 @@ final class BackupContentTest extends TwoSites {
 
     private static final List<Export.Grant> READ_ONLY = List.of(new Export.Grant(1, "digest", "ann:hash"));
 
+    /** The answer of the target when a restore tries an access list on a temporary entry. */
+    private CompletableFuture<Void> trial = completedFuture(null);
+
     private static BackupSupport exporting(Supplier<Export> export) {
         return new BackupSupport() {
             @Override
@@ -210,7 +213,7 @@ final class BackupContentTest extends TwoSites {
 
             @Override
             public CompletableFuture<Void> restrict(Key key, List<Export.Grant> accessList) {
-                return answer.apply(key, accessList);
+                return key.name().startsWith("~trial") ? trial : answer.apply(key, accessList);
             }
         };
     }
@@ -229,6 +232,26 @@ final class BackupContentTest extends TwoSites {
 
         assertThat(restricted).containsExactly("/locks/a", "/locks");
         assertThat(losses).isEmpty();
+    }
+
+    @Test
+    void accessListThatTheTargetRefusesChangesNothing() {
+        restrictBy((key, accessList) -> completedFuture(null));
+        trial = CompletableFuture.failedFuture(new TransferRefusedException("unknown scheme"));
+        target.put(KEY, "former");
+
+        isRefused(this::restore, "unknown scheme");
+        isRefused(this::move, "unknown scheme");
+
+        assertThat(target.entries("/shop")).extracting(entry -> entry.key().name()).containsOnly("shop", "data", "key");
+        assertThat(source.entry("/shop/~generation")).isEmpty();
+    }
+
+    @Test
+    void unfinishedFileThatCannotBeDeletedStopsNoBackup() throws Exception {
+        Files.createDirectories(directory.resolve(".shop.backup.1.tmp/obstacle"));
+
+        assertThat(backUp().values()).isOne();
     }
 
     @Test
@@ -324,9 +347,17 @@ final class BackupContentTest extends TwoSites {
         byte[] other = Files.readAllBytes(file());
         source.put(KEY, "newer");
         backUp();
+        byte[] checked = Files.readAllBytes(file());
+        target.put(KEY, "former");
 
         assertThatThrownBy(() -> restore(afterClaim(() -> Files.write(file(), other))))
-                .hasMessageContaining("changed during the restore");
+.hasMessageContaining("changed during the restore");
+        assertThat(target.serves()).isTrue();
+        assertThat(target.data()).containsEntry(KEY, "former");
+
+        Files.write(file(), checked);
+        assertThatThrownBy(() -> restore(at(Progress.Step.DELETING, () -> Files.write(file(), other))))
+.hasMessageContaining("changed during the restore");
         assertThat(target.serves()).isFalse();
     }
 

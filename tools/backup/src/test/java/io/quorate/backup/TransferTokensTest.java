@@ -1,4 +1,8 @@
 package io.quorate.backup;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import java.nio.file.attribute.PosixFilePermissions;
+import static org.assertj.core.api.Assumptions.assumeThatCode;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -110,6 +114,47 @@ final class TransferTokensTest extends TwoSites {
                 .singleElement()
                 .asString()
                 .contains("could not be written");
+    }
+
+    private Path plantNote(Path note) throws Exception {
+        backUp();
+        target.put(KEY, "former");
+        return Files.writeString(note, FAR + " " + NOW.toEpochMilli() + "\n");
+    }
+
+    private void isRefusedBeforeAnySession(String reason) {
+        target.interceptor = (backend, method, arguments, call) -> {
+            assertThat(method).isNotEqualTo("open");
+            return call.get();
+        };
+        isRefused(this::restore, ".quorate-restored " + reason);
+    }
+
+    @Test
+    void noteOfAnotherUserIsRefused() throws Exception {
+        Path note = plantNote(directory.resolve(".quorate-restored"));
+        assumeThatCode(() -> Files.setAttribute(note, "unix:uid", 12_345))
+                .as("only root can give a file away")
+                .doesNotThrowAnyException();
+
+        isRefusedBeforeAnySession("belongs to");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void noteThatEachUserCanChangeIsRefused() throws Exception {
+        Path note = plantNote(directory.resolve(".quorate-restored"));
+        Files.setPosixFilePermissions(note, PosixFilePermissions.fromString("rw-rw-rw-"));
+
+        isRefusedBeforeAnySession("can be changed by each user");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void noteThatIsALinkIsRefused() throws Exception {
+        Files.createSymbolicLink(directory.resolve(".quorate-restored"), plantNote(directory.resolve("other")));
+
+        isRefusedBeforeAnySession("is a link");
     }
 
     @Test

@@ -1,4 +1,6 @@
 package io.quorate.backup.internal;
+import io.quorate.spi.TicketName;
+import io.quorate.spi.Generation;
 
 import io.quorate.Bytes;
 import io.quorate.Key;
@@ -36,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * checksum  SHA-256 of all earlier bytes
  * </pre>
  *
- * <p>An entry that begins with 2 has a {@linkplain RecipeEntries#portableValue portable value}.
+ * <p>An entry that begins with 2 has a {@linkplain RecipeEntries#portableValue portable value}. Anyone can compute the
+ * checksum, so a reader also refuses the keys and numbers that no backup has.
  */
 final class BackupFile {
 
@@ -48,6 +51,9 @@ final class BackupFile {
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int ID_BYTES = 8;
     private static final int MAX_ROOTS = 100;
+
+    /** No number of a real origin comes near this limit, and sums of smaller ones do not overflow. */
+    private static final long MAX_NUMBER = 1L << 56;
 
     /**
      * The state of the backend from which a backup was taken.
@@ -127,11 +133,11 @@ final class BackupFile {
             }
             Origin origin = new Origin(
                     readNamespace(in),
-                    Instant.ofEpochMilli(in.readLong()),
-                    in.readLong(),
-                    in.readLong(),
-                    Duration.ofMillis(in.readLong()),
-                    in.readLong());
+                    Instant.ofEpochMilli(readNumber(in, MAX_NUMBER)),
+                    readNumber(in, MAX_NUMBER),
+                    readNumber(in, MAX_NUMBER),
+                    Duration.ofMillis(readNumber(in, Integer.MAX_VALUE)),
+                    readNumber(in, MAX_NUMBER));
             return new Content(counts.summary(readChecksum(in, checksum.digest()), origin), origin);
         } catch (EOFException e) {
             throw damaged("it ends too early", e);
@@ -156,11 +162,25 @@ final class BackupFile {
         if (type != PLAIN && type != PORTABLE) {
             throw damaged("an entry has an unknown type", null);
         }
+        Export.Item item;
         try {
-            return EntryCodec.read(in);
+            item = EntryCodec.read(in);
         } catch (IllegalArgumentException | UTFDataFormatException e) {
             throw damaged("an entry cannot be read", e);
         }
+        Key key = item.entry().key();
+        if (key.isRoot() || key.startsWith(Generation.KEY) || key.segments().stream().anyMatch(TicketName::isReserved)) {
+            throw damaged("an entry has a reserved key", null);
+        }
+        return item;
+    }
+
+    private long readNumber(DataInputStream in, long max) throws IOException {
+        long number = in.readLong();
+        if (number < 0 || number > max) {
+            throw damaged("a number at its end is out of range", null);
+        }
+        return number;
     }
 
     private Key readNamespace(DataInputStream in) throws IOException {

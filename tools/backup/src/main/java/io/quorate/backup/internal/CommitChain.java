@@ -1,4 +1,6 @@
 package io.quorate.backup.internal;
+import java.util.HashSet;
+import java.util.Set;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
@@ -47,6 +49,10 @@ final class CommitChain {
     private static final class Batch {
         final long step;
         final List<Op> ops = new ArrayList<>();
+
+        /** The keys that the commit may change, including the parents that it may have to create. */
+        final Set<Key> keys = new HashSet<>();
+
         CompletableFuture<CommitResult> result = new CompletableFuture<>();
         long bytes;
 
@@ -114,9 +120,15 @@ final class CommitChain {
 
     private void add(Op op, @Nullable Bytes value) throws InterruptedException {
         long bytes = BYTES_PER_OPERATION + op.key().sizeInBytes() + (value == null ? 0 : value.size());
-        if (open.ops.size() + OWN_PARTS >= target.session.capabilities().maxCommitSize()
+        // A commit may change a key only once.
+        if (open.keys.contains(op.key())
+                || open.keys.size() + OWN_PARTS >= target.session.capabilities().maxCommitSize()
                 || open.bytes + bytes > MAX_BYTES) {
             send();
+        }
+        open.keys.add(op.key());
+        for (Key key = op.key(); op instanceof Op.Create && !key.isRoot(); key = key.parent().orElseThrow()) {
+            open.keys.add(key);
         }
         open.ops.add(op);
         open.bytes += bytes;

@@ -191,6 +191,7 @@ final class Move {
             checkNotWithinTarget();
             restore.check(file);
             restore.checkCanSave(check.run());
+            restore.tryAccessLists();
             channel.truncate(0);
             return Rollback.around(() -> copy(file), this::undo, options);
         }
@@ -226,6 +227,7 @@ final class Move {
             Claim claim = restore.claim(checkApart(), 0, id, target.action("move begin", "from " + source.name()));
             Backup.Taken taken = backup.writeTo(file);
             BackupSummary summary = restore.check(file).summary();
+            restore.tryAccessLists();
 
             source.awaitRelease(taken.survey().tickets, options);
 

@@ -1,4 +1,5 @@
 package io.quorate.backup.internal;
+import io.quorate.Commit;
 
 import io.quorate.Bytes;
 import io.quorate.Entry;
@@ -30,8 +31,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Writes a backup file into a namespace, as a new {@link Generation}. The caller runs the steps in order:
- * {@link #check}, {@link #claim}, {@link #save}, {@link #load} and {@link Claim#activate}. Clients are refused from the
- * claim to the activation. No entry changes before the load.
+ * {@link #check}, {@link #tryAccessLists}, {@link #claim}, {@link #save}, {@link #load} and {@link Claim#activate}.
+ * Clients are refused from the claim to the activation. No entry changes before the load.
  *
  * <p>A restore does not continue where an interrupted one ended. It deletes that one's entries and begins again.
  */
@@ -44,6 +45,9 @@ final class Restore {
     private final BackupOptions options;
     private final Questions questions;
     private final Path saveDirectory;
+
+    /** The different access lists in the file, each mapped to the one copy that stays in memory. */
+    private final Map<List<Export.Grant>, List<Export.Grant>> accessLists = new HashMap<>();
 
     private Optional<Claim> attempted = Optional.empty();
     private long done;
@@ -65,6 +69,8 @@ final class Restore {
             if (!fits(item.entry())) {
                 unfit.incrementAndGet();
                 example.set(item.entry().key());
+            } else if (!item.accessList().isEmpty() && target.support.hasAccessLists()) {
+                accessLists.putIfAbsent(item.accessList(), item.accessList());
             }
         });
         BackupSummary summary = content.summary();
@@ -92,7 +98,7 @@ final class Restore {
 
     private boolean fits(Entry entry) {
         try {
-            Key location = target.session.location();
+            Key location = target.location();
             if (!location.isRoot()) {
                 location.resolve(entry.key().toString());
             }
@@ -117,6 +123,21 @@ final class Restore {
     }
 
     // The writes.
+
+    /** Sets each access list on a temporary entry, because only the backend knows which lists it accepts. */
+    void tryAccessLists() throws InterruptedException {
+        if (accessLists.isEmpty()) {
+            return;
+        }
+        Key trial = Key.ROOT.child("~trial-" + target.session.id());
+        try (OpenNamespace separate = target.openAnother()) {
+            for (List<Export.Grant> accessList : accessLists.keySet()) {
+                target.change(Commit.builder().createOwned(trial, null).build());
+                restrict(separate, Map.of(trial, accessList));
+                target.change(Commit.builder().delete(trial).build());
+            }
+        }
+    }
 
     /**
      * Closes the namespace to clients, and stops an earlier restore.
@@ -169,6 +190,8 @@ final class Restore {
     /** Replaces all entries by those of the file, and returns their number. */
     long load(Claim claim, BackupFile file, BackupSummary expected, Optional<Path> saved)
             throws IOException, InterruptedException {
+        // The file may have changed while an operator answered or sessions expired. The target still has its entries.
+        read(file, expected, (item, isPortable) -> {});
         CommitChain chain = claim.chain;
         claim.reach(Marker.WRITTEN, saved.map(Path::toString).orElse(""));
         Set<Key> kept = claim.clear(options);
@@ -180,21 +203,21 @@ final class Restore {
             count(Progress.Step.RESTORING, expected.entries());
         });
         chain.flush();
-        Map<Key, List<Export.Grant>> accessLists = new TreeMap<>(Comparator.reverseOrder());
-        Map<List<Export.Grant>, List<Export.Grant>> shared = new HashMap<>();
+        Map<Key, List<Export.Grant>> restricted = new TreeMap<>(Comparator.reverseOrder());
         read(file, expected, (item, isPortable) -> {
             if (isPortable && !kept.contains(item.entry().key())) {
                 chain.update(item.entry());
             }
-            if (!item.accessList().isEmpty() && target.support.hasAccessLists()) {
-                accessLists.put(item.entry().key(), shared.computeIfAbsent(item.accessList(), list -> list));
+            List<Export.Grant> accessList = accessLists.get(item.accessList());
+            if (accessList != null) {
+                restricted.put(item.entry().key(), accessList);
             }
         });
         chain.flush();
         // They come last, because they may forbid this session to write.
-        if (!accessLists.isEmpty()) {
+        if (!restricted.isEmpty()) {
             try (OpenNamespace separate = target.openAnother()) {
-                restrict(separate, accessLists);
+                restrict(separate, restricted);
             }
         }
         options.progress().accept(new Progress(Progress.Step.RESTORING, done, expected.entries()));

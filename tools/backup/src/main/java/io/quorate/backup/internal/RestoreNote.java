@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
  * The note beside backup files about the last restore of one of them.
  *
  * <p>A restored namespace stays below {@link Generation#revisionAt the clock} unless its backend's revisions leap. The
- * note tells the next restore how far they may have come in that case.
+ * note tells the next restore how far they may have come in that case. Tokens never fall again, so a false note does
+ * lasting harm, and a restore accepts only a note that its own user controls.
  */
 final class RestoreNote {
 
@@ -28,28 +29,53 @@ final class RestoreNote {
     private static final Pattern FORMAT = Pattern.compile("([0-9]{1,16}) ([0-9]{1,15})\n");
     private static final int MAX_BYTES = 64;
 
-    private final Path file;
+    /** The revision that the last restored namespace had reached at some time. */
+    private record Last(long revision, Instant time) {}
 
-    RestoreNote(Path backup) {
-        this.file = PrivateFiles.directoryOf(backup).resolve(NAME);
+    private final Path file;
+    private final Optional<Last> last;
+
+    private RestoreNote(Path file, Optional<Last> last) {
+        this.file = file;
+        this.last = last;
     }
 
-    /** Returns a revision above all that the last restored namespace has handed out by now; 0 without a note. */
-    long floorAt(Instant now) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
+    /**
+     * Reads the note in the directory of a backup, if there is one.
+     *
+     * @throws TransferRefusedException if another user may have written it
+     */
+    static RestoreNote readBeside(Path backup) throws IOException {
+        Path file = PrivateFiles.directoryOf(backup).resolve(NAME);
+        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            return new RestoreNote(file, Optional.empty());
+        }
+        Optional<String> distrust = PrivateFiles.reasonToDistrust(file);
+        if (distrust.isPresent()) {
+            throw new TransferRefusedException(file + " " + distrust.get() + ", and would raise all tokens for good;"
+                    + " if it is from an earlier restore, make it a private file of this user, or else delete it");
+        }
+        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
             Matcher parts = FORMAT.matcher(new String(in.readNBytes(MAX_BYTES), StandardCharsets.US_ASCII));
             if (!parts.matches()) {
                 throw new DamagedBackupException(file + " is damaged; delete it, and run this again", null);
             }
-            Instant written = Instant.ofEpochMilli(Long.parseLong(parts.group(2)));
-            if (now.isBefore(written)) {
-                throw new TransferRefusedException("the clock of this machine shows " + now + ", but " + file
-                        + " records a restore at " + written + "; correct the clock, or wait until then");
-            }
-            return Long.parseLong(parts.group(1)) + Generation.revisionsBetween(written, now);
-        } catch (NoSuchFileException e) {
+            Instant time = Instant.ofEpochMilli(Long.parseLong(parts.group(2)));
+            return new RestoreNote(file, Optional.of(new Last(Long.parseLong(parts.group(1)), time)));
+        }
+    }
+
+    /** Returns a revision above all that the last restored namespace has handed out by now; 0 without a note. */
+    long floorAt(Instant now) {
+        if (last.isEmpty()) {
             return 0;
         }
+        Instant written = last.get().time();
+        if (now.isBefore(written)) {
+            throw new TransferRefusedException("the clock of this machine shows " + now + ", but " + file
+                    + " records a restore at " + written + "; correct the clock, or wait until then");
+        }
+        return last.get().revision() + Generation.revisionsBetween(written, now);
     }
 
     /** Records a revision that the restored namespace exceeds only by commits. Returns a remark if that fails. */

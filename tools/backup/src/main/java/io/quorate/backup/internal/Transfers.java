@@ -121,20 +121,21 @@ public final class Transfers {
         try (FileChannel channel = openFile(path)) {
             BackupFile file = new BackupFile(channel, path.toString());
             Questions questions = new Questions(options);
-            // Opening a session is a write to some backends, so the file comes first.
+            // Opening a session is a write to some backends, so the files come first.
             TargetCheck.Incoming incoming = checkFile(file, path, options, questions);
+            RestoreNote note = RestoreNote.readBeside(path);
             try (OpenNamespace target = open(backend)) {
                 Generation present = target.marker().generation().below(target.outer());
                 if (present.state() == Generation.State.ACTIVE
                         && present.source().equals(incoming.id())
                         && !options.replaces()) {
-                    String note = "this backup was already restored here, so nothing was changed; to lose all later"
+                    String remark = "this backup was already restored here, so nothing was changed; to lose all later"
                             + " changes and restore it again, ask to replace the entries (--replace)";
-                    return new RestoreResult(0, present.start(), List.of(note), Optional.empty());
+                    return new RestoreResult(0, present.start(), List.of(remark), Optional.empty());
                 }
                 Restore restore = new Restore(target, options, questions, PrivateFiles.directoryOf(path));
                 TargetCheck check = new TargetCheck(target, options, questions, incoming);
-                return restore(file, target, restore, check, new RestoreNote(path), options);
+                return restore(file, target, restore, check, note, options);
             }
         }
     }
@@ -173,6 +174,7 @@ public final class Transfers {
         BackupFile.Origin origin = content.origin();
         TargetCheck.Found found = check.run();
         restore.checkCanSave(found);
+        restore.tryAccessLists();
 
         long begun = target.nanos();
         Instant now = target.now(options);
