@@ -228,11 +228,4 @@ final class CommitOperation extends SlottedWrite {
                                 "the session ended while a commit was under way; read before retrying", cause)
                         : cause);
     }
-
-    private void abandoned() {
-        if (!done && !wasSent()) {
-            context.dispatcher().done(this);
-            release();
-        }
-    }
 }

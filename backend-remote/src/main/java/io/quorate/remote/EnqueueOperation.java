@@ -371,15 +371,4 @@ final class EnqueueOperation extends SlottedWrite {
     void end(QuorateException cause) {
         result.fail(cause);
     }
-
-    /**
-     * The caller has cancelled. Tickets that may exist are removed when they are found; see {@link #plan} and
-     * {@link #settle}.
-     */
-    private void abandoned() {
-        if (!done && !wasSent()) {
-            context.dispatcher().done(this);
-            release();
-        }
-    }
 }

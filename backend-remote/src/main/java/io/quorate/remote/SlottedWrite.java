@@ -336,9 +336,12 @@ abstract class SlottedWrite extends PendingOperation {
                         : failure);
     }
 
-    /** Returns whether the transaction was ever sent. */
-    final boolean wasSent() {
-        return sent;
+    /** Called when the caller has cancelled. A transaction that was ever sent continues until its outcome is known. */
+    final void abandoned() {
+        if (!done && !sent) {
+            context.dispatcher().done(this);
+            release();
+        }
     }
 
     /** Returns whether the transaction may have taken effect without the operation knowing it. */

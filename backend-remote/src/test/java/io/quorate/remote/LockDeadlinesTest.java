@@ -17,7 +17,7 @@ import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.SessionState;
 import io.quorate.support.FreePorts;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,10 +33,9 @@ import org.junit.jupiter.api.Test;
  * Every operation ends within its time limit and reports the reason, even if the servers fail. The attempt leaves
  * nothing behind, not even if its requests reach the servers later.
  *
- * <p>The output shows that operations end within a few milliseconds of their limit. The assertions allow more, for busy
- * machines.
+ * <p>Operations end within a few milliseconds of their limit. The assertions allow more, for busy machines.
  */
-@Gate
+@Full
 final class LockDeadlinesTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(1);
@@ -103,7 +102,7 @@ final class LockDeadlinesTest {
         servers.stop();
         awaitSuspended();
 
-        expectTimeout("acquire, server stopped", this::acquire, "the connection to the backend is lost");
+        expectTimeout(this::acquire, "the connection to the backend is lost");
 
         servers.start();
         expectNothingLeft();
@@ -113,7 +112,7 @@ final class LockDeadlinesTest {
     void acquireEndsInTimeWhileTheServerIsSilent() throws Exception {
         proxy.hang();
 
-        expectTimeout("acquire, server silent", this::acquire, "the backend did not answer");
+        expectTimeout(this::acquire, "the backend did not answer");
 
         proxy.resume();
         expectNothingLeft();
@@ -124,7 +123,7 @@ final class LockDeadlinesTest {
         // The queue exists, so that one request is enough to create the ticket.
         acquire().closeAsync().get(10, TimeUnit.SECONDS);
         proxy.cutReplies();
-        CompletableFuture<End> ending = inBackground("acquire, cut after the commit", this::acquire);
+        CompletableFuture<End> ending = inBackground(this::acquire);
         await().until(() -> tickets().size() == 1);
         proxy.cut();
 
@@ -137,7 +136,7 @@ final class LockDeadlinesTest {
     @Test
     void acquireEndsInTimeWhenTheConnectionBreaksBeforeTheServerGotTheRequest() throws Exception {
         proxy.hang();
-        CompletableFuture<End> ending = inBackground("acquire, cut before the commit", this::acquire);
+        CompletableFuture<End> ending = inBackground(this::acquire);
         proxy.cut();
 
         expectTimeout(ending.get(10, TimeUnit.SECONDS), "the connection to the backend is lost");
@@ -154,7 +153,7 @@ final class LockDeadlinesTest {
         LockLease held = other.lock("ledger").acquire();
         CompletableFuture<Frame> broken = proxy.cutAfterRequest(
                 frame -> frame.op().isRequest() && !frame.op().isWrite());
-        CompletableFuture<End> ending = inBackground("acquire, cut before the queue is read", this::acquire);
+        CompletableFuture<End> ending = inBackground(this::acquire);
         broken.get(10, TimeUnit.SECONDS);
         proxy.cut();
 
@@ -169,7 +168,7 @@ final class LockDeadlinesTest {
     @Test
     void waiterEndsInTimeWhenTheServiceStopsWhileItWaits() throws Exception {
         LockLease held = other.lock("ledger").acquire();
-        CompletableFuture<End> ending = inBackground("acquire, stopped while waiting", this::acquire);
+        CompletableFuture<End> ending = inBackground(this::acquire);
         await().until(() -> tickets().size() == 2);
         servers.stop();
 
@@ -185,12 +184,12 @@ final class LockDeadlinesTest {
         servers.stop();
         awaitSuspended();
 
-        expectTimeout("tryAcquire", () -> lock.tryAcquire(), "");
-        expectTimeout("view", lock::view, "");
-        expectTimeout("get", () -> client.get(Key.of("/data")), "");
+        expectTimeout(() -> lock.tryAcquire(), "");
+        expectTimeout(lock::view, "");
+        expectTimeout(() -> client.get(Key.of("/data")), "");
         Commit commit =
                 Commit.builder().create(Key.of("/data"), Bytes.utf8("1")).build();
-        End end = run("commit", () -> client.commit(commit));
+        End end = run(() -> client.commit(commit));
         assertThat(end.failed())
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining("read before retrying");
@@ -205,7 +204,7 @@ final class LockDeadlinesTest {
         String address = "127.0.0.1:" + FreePorts.find(1).get(0);
 
         End end =
-                run("open, no server listens", () -> Quorate.open("zookeeper://" + address + "?connectionTimeout=1s"));
+                run(() -> Quorate.open("zookeeper://" + address + "?connectionTimeout=1s"));
 
         assertThat(end.failed()).isInstanceOf(BackendUnavailableException.class).hasMessageContaining(address);
         assertThat(end.elapsed()).isLessThan(end.limit());
@@ -215,8 +214,8 @@ final class LockDeadlinesTest {
         return lock.acquire(LIMIT);
     }
 
-    private static void expectTimeout(String what, Operation operation, String reason) throws InterruptedException {
-        expectTimeout(run(what, operation), reason);
+    private static void expectTimeout(Operation operation, String reason) throws InterruptedException {
+        expectTimeout(run(operation), reason);
     }
 
     private static void expectTimeout(End end, String reason) {
@@ -248,11 +247,11 @@ final class LockDeadlinesTest {
         return servers.ephemeralsBelow(QUEUE);
     }
 
-    private static CompletableFuture<End> inBackground(String what, Operation operation) {
+    private static CompletableFuture<End> inBackground(Operation operation) {
         CompletableFuture<End> end = new CompletableFuture<>();
         new Thread(() -> {
                     try {
-                        end.complete(run(what, operation));
+                        end.complete(run(operation));
                     } catch (InterruptedException | RuntimeException | Error e) {
                         end.completeExceptionally(e);
                     }
@@ -261,7 +260,7 @@ final class LockDeadlinesTest {
         return end;
     }
 
-    private static End run(String what, Operation operation) throws InterruptedException {
+    private static End run(Operation operation) throws InterruptedException {
         RuntimeException failure = null;
         Sampler sampler = new Sampler(() -> true);
         long start = System.nanoTime();
@@ -273,7 +272,6 @@ final class LockDeadlinesTest {
             sampler.close();
         }
         Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
-        System.out.printf("limit of 1 s: %-32s %5d ms  %s%n", what, elapsed.toMillis(), failure);
         return new End(elapsed, sampler.longestPause(), failure);
     }
 

@@ -43,8 +43,6 @@ final class LockHammer implements AutoCloseable {
     private final Set<Long> confirmed = new ConcurrentSkipListSet<>();
     private final Set<Long> refused = new ConcurrentSkipListSet<>();
     private final Set<Long> unknown = new ConcurrentSkipListSet<>();
-    private final AtomicInteger unavailable = new AtomicInteger();
-    private final AtomicInteger stale = new AtomicInteger();
     private final FencingGate gate = FencingGate.create();
     private final AtomicInteger gatedIncrements = new AtomicInteger();
     private volatile boolean stopping;
@@ -89,7 +87,6 @@ final class LockHammer implements AutoCloseable {
                     incrementThroughTheGate(client, lease);
                 } catch (QuorateException e) {
                     // The service is down; the next round tries again.
-                    unavailable.incrementAndGet();
                 }
             }
         } catch (Throwable e) {
@@ -124,7 +121,6 @@ final class LockHammer implements AutoCloseable {
             gatedIncrements.incrementAndGet();
         } catch (OwnershipLostException e) {
             assertThat(lease.isHeld()).as("a stale lease is not held").isFalse();
-            stale.incrementAndGet();
         }
     }
 
@@ -188,13 +184,6 @@ final class LockHammer implements AutoCloseable {
         assertThat(explained).as("and nothing else did").containsAll(trail);
         assertThat(count(clients.get(0))).isEqualTo(trail.size());
         assertThat(gatedCount).isEqualTo(gatedIncrements.get());
-    }
-
-    @Override
-    public String toString() {
-        return confirmed.size() + " confirmed, " + refused.size() + " refused, " + unknown.size() + " unknown, " + stale
-                + " stopped at the gate, "
-                + unavailable + " rounds without an answer";
     }
 
     /** Ends the threads, however the test went, and closes the clients. */

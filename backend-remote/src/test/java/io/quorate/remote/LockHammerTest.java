@@ -28,14 +28,14 @@ final class LockHammerTest {
     @Test
     void countersAreExactAndTokensRiseThroughRestartsOfASingleServer() throws Exception {
         try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
-            hammer("single server, restarts", servers, 3, servers::restart);
+            hammer(servers, 3, servers::restart);
         }
     }
 
     @Test
     void countersAreExactAndTokensRiseThroughTheDeathsOfTwoLeaders() throws Exception {
         try (ZooKeeperServers servers = ZooKeeperServers.ensemble(3)) {
-            hammer("ensemble, leader kills", servers, 2, () -> {
+            hammer(servers, 2, () -> {
                 int killed = servers.killLeader();
                 servers.awaitLeader();
                 servers.start(killed);
@@ -43,8 +43,7 @@ final class LockHammerTest {
         }
     }
 
-    private static void hammer(String what, ZooKeeperServers servers, int faults, Fault fault) throws Exception {
-        long start = System.nanoTime();
+    private static void hammer(ZooKeeperServers servers, int faults, Fault fault) throws Exception {
         try (LockHammer hammer = LockHammer.open("zookeeper://" + servers.connectString(), THREADS_PER_CLIENT)) {
             for (int i = 1; i <= faults; i++) {
                 awaitConfirmed(hammer, i * STRETCH);
@@ -52,9 +51,6 @@ final class LockHammerTest {
             }
             awaitConfirmed(hammer, (faults + 1) * STRETCH);
             hammer.stop();
-            System.out.printf(
-                    "hammer, %s: %s, %d ms%n",
-                    what, hammer, Duration.ofNanos(System.nanoTime() - start).toMillis());
             hammer.check();
             await().untilAsserted(
                             () -> assertThat(servers.ephemeralsBelow("/locks")).isEmpty());

@@ -14,12 +14,10 @@ final class Sampler implements AutoCloseable {
     private final AtomicBoolean ended = new AtomicBoolean();
     private final Thread thread;
     private volatile long lastTrue = System.nanoTime();
-    private volatile long samples;
     private volatile long longestPause;
 
     Sampler(BooleanSupplier held) {
         thread = new Thread(() -> {
-            long count = 0;
             long last = System.nanoTime();
             while (!ended.get()) {
                 long now = System.nanoTime();
@@ -29,7 +27,6 @@ final class Sampler implements AutoCloseable {
                     // The time of the question, because this thread may pause before the next line.
                     lastTrue = now;
                 }
-                samples = ++count;
                 // Leaves the processor to those who are being watched.
                 LockSupport.parkNanos(20_000);
             }
@@ -45,11 +42,6 @@ final class Sampler implements AutoCloseable {
     /** Returns the longest time between two questions, for which the machine did not run this thread. */
     Duration longestPause() {
         return Duration.ofNanos(longestPause);
-    }
-
-    /** Returns how often it has asked so far. */
-    long samples() {
-        return samples;
     }
 
     @Override

@@ -87,12 +87,15 @@ final class StalledServerTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void sessionLeavesASilentServerWhileItIsProven(boolean ownFactory) throws Exception {
-        if (ownFactory) {
-            options.curator(() -> CuratorFrameworkFactory.builder().zookeeperFactory(new OwnFactory()));
-        }
+    @Full
+    @Test
+    void sessionWithItsOwnFactoryLeavesASilentServer() throws Exception {
+        options.curator(() -> CuratorFrameworkFactory.builder().zookeeperFactory(new OwnFactory()));
+        sessionLeavesASilentServerWhileItIsProven();
+    }
+
+    @Test
+    void sessionLeavesASilentServerWhileItIsProven() throws Exception {
         try (Backend backend = ZooKeeperBackend.create(options.build());
                 Session session = backend.open(
                                 SessionOptions.builder("ana").timeout(TIMEOUT).build())

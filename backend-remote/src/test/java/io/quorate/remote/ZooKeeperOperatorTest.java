@@ -1,4 +1,9 @@
 package io.quorate.remote;
+import static io.quorate.remote.ZooKeeperSessionTest.await;
+import org.awaitility.Awaitility;
+import java.util.ArrayList;
+import io.quorate.remote.testing.ZooKeeperServers;
+import org.junit.jupiter.api.AutoClose;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -51,23 +56,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Gate
 final class ZooKeeperOperatorTest {
 
-    private static @Nullable ServerCnxnFactory server;
+    @AutoClose
+    private static ZooKeeperServers server;
 
-    private final List<AutoCloseable> closing = new java.util.ArrayList<>();
+    private final List<AutoCloseable> closing = new ArrayList<>();
 
     @BeforeAll
     static void startServer() throws Exception {
-        File directory = Files.createTempDirectory("quorate-zookeeper").toFile();
-        directory.deleteOnExit();
-        ServerCnxnFactory started =
-                ServerCnxnFactory.createFactory(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100);
-        started.startup(new ZooKeeperServer(directory, directory, 500));
-        server = started;
-    }
-
-    @AfterAll
-    static void stopServer() {
-        requireNonNull(server).shutdown();
+        server = ZooKeeperServers.standalone();
     }
 
     @AfterEach
@@ -161,7 +157,7 @@ final class ZooKeeperOperatorTest {
                                 .build()))
                         .revision())
                 .isGreaterThan(after.token());
-        org.awaitility.Awaitility.await().until(() -> session.provenUntilNanos() > proven);
+        Awaitility.await().until(() -> session.provenUntilNanos() > proven);
         assertThat(before.isHeld()).isTrue();
     }
 
@@ -177,7 +173,7 @@ final class ZooKeeperOperatorTest {
         LockLease holder = named.lock("orders").acquire(Duration.ofSeconds(10));
 
         CompletableFuture<LockLease> waiting = anonymous.lock("orders").acquireAsync();
-        org.awaitility.Awaitility.await()
+        Awaitility.await()
                 .until(() -> named.lock("orders").viewAsync().join().all().size() == 2);
         // This answer arrives after all events about the holder that the waiter's session has received.
         assertThat(anonymous.lock("orders").tryAcquire()).isEmpty();
@@ -256,7 +252,7 @@ final class ZooKeeperOperatorTest {
 
         assertThat(client.lock("orders").tryAcquire()).isEmpty();
         CompletableFuture<LockLease> waiting = client.lock("orders").acquireAsync();
-        org.awaitility.Awaitility.await()
+        Awaitility.await()
                 .until(() -> client.lock("orders").viewAsync().join().all().size() == 2);
         assertThat(waiting).isNotDone();
         raw().delete(path, -1);
@@ -278,15 +274,11 @@ final class ZooKeeperOperatorTest {
     }
 
     private static ZooKeeperOptions config(String namespace) {
-        return ZooKeeperOptions.builder(address())
+        return ZooKeeperOptions.builder(server.connectString())
                 .namespace(Key.of(namespace))
                 .minSessionTimeout(Duration.ofMillis(1))
                 .maxSessionTimeout(Duration.ofSeconds(60))
                 .build();
-    }
-
-    private static String address() {
-        return "127.0.0.1:" + requireNonNull(server).getLocalPort();
     }
 
     private ZooKeeperBackend backend(ZooKeeperOptions config) {
@@ -305,7 +297,7 @@ final class ZooKeeperOperatorTest {
     }
 
     private ZooKeeper raw() throws Exception {
-        ZooKeeper raw = new ZooKeeper(address(), 10_000, event -> {});
+        ZooKeeper raw = new ZooKeeper(server.connectString(), 10_000, event -> {});
         closing.add(raw);
         return raw;
     }
@@ -313,13 +305,5 @@ final class ZooKeeperOperatorTest {
     private static Session open(ZooKeeperBackend backend) {
         return await(backend.open(
                 SessionOptions.builder("test").timeout(Duration.ofSeconds(5)).build()));
-    }
-
-    private static <T> T await(CompletableFuture<T> future) {
-        try {
-            return future.copy().orTimeout(10, TimeUnit.SECONDS).join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        }
     }
 }

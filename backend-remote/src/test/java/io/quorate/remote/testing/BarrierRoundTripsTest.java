@@ -65,18 +65,6 @@ class BarrierRoundTripsTest {
         }
         int entering = awaitedToEnter(ours.entering());
         int leaving = awaitedToLeave(ours.leaving());
-        System.out.printf(
-                Locale.ROOT,
-                "%nawaited round trips, and all requests | Quorate | Curator DistributedDoubleBarrier%n"
-                        + "last of 3 parties enters | %d, %d | %d, %d%nlast of 3 parties leaves | %d, %d | %d, %d%n",
-                entering,
-                ours.entering().requests(),
-                theirs.entering().roundTrips(),
-                theirs.entering().requests(),
-                leaving,
-                ours.leaving().requests(),
-                theirs.leaving().roundTrips(),
-                theirs.leaving().requests());
         assertThat(entering).as(ours.entering().toString()).isLessThanOrEqualTo(2);
         // A notification that overtakes the reply saves one.
         assertThat(leaving).as(ours.leaving().toString()).isLessThanOrEqualTo(2);

@@ -17,12 +17,4 @@ final class Conditions {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(5));
     }
-
-    /**
-     * The result of a request that is repeated while the connection is lost under it. A client's state does not show
-     * when that is over: it still says connected some time after the connection broke.
-     */
-    static <T> T onceConnected(Callable<T> request) {
-        return await().ignoreException(ConnectionLossException.class).until(request, result -> true);
-    }
 }

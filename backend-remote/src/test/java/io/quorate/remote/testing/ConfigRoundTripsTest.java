@@ -30,8 +30,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Counts the frames that it takes to load a configuration and to follow its changes, compared with Curator's cache on a
- * tree with the same keys in the same run.
+ * Counts the frames that it takes to load a configuration and to follow its changes.
  */
 @Gate
 class ConfigRoundTripsTest {
@@ -79,72 +78,12 @@ class ConfigRoundTripsTest {
             assertThat(watcher.await(Duration.ofSeconds(10)).value().size()).isEqualTo(130);
             ourTree = load.stop();
         }
-        Counts theirs;
-        Counts theirChange;
-        Counts theirBurst;
-        try (ZooKeeperProxy proxy = proxy();
-                CuratorFramework curator = openCurator(proxy.connectString())) {
-            Recording load = proxy.startCounting();
-            try (CuratorCache cache = loaded(curator, "/plain/config/app")) {
-                theirs = load.stop();
-                assertThat(cache.size()).isEqualTo(131);
-                theirChange = counted(proxy, cache, Map.of("g3/k3", "one"));
-                theirBurst = counted(proxy, cache, burst);
-            }
-        }
-        System.out.printf(Locale.ROOT, "%nrequests (round trips)     | Quorate | CuratorCache%n");
-        print("load of 120 keys", ours, theirs);
-        print("load of a plain tree", ourTree, theirs);
-        print("change of one key", ourChange, theirChange);
-        print("change of 50 keys at once", ourBurst, theirBurst);
 
         assertThat(ours.requests()).as(ours.toString()).isLessThanOrEqualTo(5);
         assertThat(ourTree.requests()).as(ourTree.toString()).isLessThanOrEqualTo(5);
         // The head, and the revision that it names.
         assertThat(ourChange.requests()).as(ourChange.toString()).isEqualTo(2);
         assertThat(ourBurst.requests()).as(ourBurst.toString()).isEqualTo(2);
-        assertThat(theirs.requests()).as("the baseline is what we say it is").isEqualTo(263);
-        assertThat(theirChange.requests()).as(theirChange.toString()).isEqualTo(1);
-        assertThat(theirBurst.requests()).as(theirBurst.toString()).isEqualTo(50);
-    }
-
-    private static void print(String what, Counts ours, Counts theirs) {
-        System.out.printf(
-                Locale.ROOT,
-                "%-26s | %d (%d) | %d (%d)%n",
-                what,
-                ours.requests(),
-                ours.roundTrips(),
-                theirs.requests(),
-                theirs.roundTrips());
-    }
-
-    /** Prints how long both take for a plain tree of 10,000 leaves. How fast a machine is, is nothing to assert. */
-    @Full
-    @Test
-    void loadOfTenThousandLeavesIsMeasuredBesideCurators() throws Exception {
-        writeTree("many", groups(100, 100));
-        try (Quorate client = openQuorate(requireNonNull(servers).connectString(), Key.of("many"));
-                CuratorFramework curator = openCurator(requireNonNull(servers).connectString())) {
-            client.context().session().get(10, TimeUnit.SECONDS);
-            String tree = "/many/config/app";
-            long start = System.nanoTime();
-            ConfigWatcher<ConfigEntries> watcher = rawWatcher().start(client);
-            assertThat(watcher.await(Duration.ofSeconds(60)).value().size()).isEqualTo(10_100);
-            long ours = System.nanoTime() - start;
-            watcher.close();
-            start = System.nanoTime();
-            try (CuratorCache cache = loaded(curator, tree)) {
-                long theirs = System.nanoTime() - start;
-                assertThat(cache.size()).isGreaterThan(10_000);
-                System.out.printf(
-                        Locale.ROOT,
-                        "load of 10,000 leaves: Quorate %d ms, CuratorCache %d ms, %.1f times%n",
-                        TimeUnit.NANOSECONDS.toMillis(ours),
-                        TimeUnit.NANOSECONDS.toMillis(theirs),
-                        (double) theirs / ours);
-            }
-        }
     }
 
     /** Counts the requests of a watcher after a publish, until it runs the new revision. */
@@ -153,18 +92,6 @@ class ConfigRoundTripsTest {
         Recording recording = proxy.startCounting();
         long revision = publish("published", update);
         await().until(() -> watcher.current().revision() == revision);
-        return recording.stop();
-    }
-
-    /** Counts the requests of Curator's cache after a change of the tree, until it has all of it. */
-    private static Counts counted(ZooKeeperProxy proxy, CuratorCache cache, Map<String, String> update)
-            throws Exception {
-        Recording recording = proxy.startCounting();
-        writeTree("plain", update);
-        await().until(() -> update.entrySet().stream()
-                .allMatch(entry -> cache.get("/plain/config/app/" + entry.getKey())
-                        .map(node -> new String(node.getData(), UTF_8).equals(entry.getValue()))
-                        .orElse(false)));
         return recording.stop();
     }
 
@@ -201,18 +128,6 @@ class ConfigRoundTripsTest {
 
     private static ZooKeeperProxy proxy() throws Exception {
         return ZooKeeperProxy.start(requireNonNull(servers).leaderAddress());
-    }
-
-    private static CuratorCache loaded(CuratorFramework curator, String path) throws InterruptedException {
-        CuratorCache cache = CuratorCache.build(curator, path);
-        CountDownLatch initialized = new CountDownLatch(1);
-        cache.listenable()
-                .addListener(CuratorCacheListener.builder()
-                        .forInitialized(initialized::countDown)
-                        .build());
-        cache.start();
-        assertThat(initialized.await(60, TimeUnit.SECONDS)).isTrue();
-        return cache;
     }
 
     private static ConfigWatcher.Builder<ConfigEntries> rawWatcher() {

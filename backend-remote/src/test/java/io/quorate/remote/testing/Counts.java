@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /**
  * The frames that passed a proxy during a {@link Recording}.
  *
- * <p>Pings, the connection handshake and the requests that the proxy leaves out are not counted.
+ * <p>Pings and the connection handshake are not counted.
  *
  * @param requests requests a client sent: {@code writes + reads}
  * @param writes requests that become a transaction, see {@link Operation#isWrite()}
@@ -30,15 +30,6 @@ public record Counts(int requests, int writes, int reads, int roundTrips, int no
     public Map<Operation, Integer> byOperation() {
         Map<Operation, Integer> counts = new EnumMap<>(Operation.class);
         requestFrames().forEach(frame -> counts.merge(frame.op(), 1, Integer::sum));
-        return counts;
-    }
-
-    /** Counted requests by path; a request that names several paths counts once for each of them. */
-    public Map<String, Integer> byPath() {
-        Map<String, Integer> counts = new TreeMap<>();
-        requestFrames()
-                .forEach(frame ->
-                        frame.paths().stream().distinct().forEach(path -> counts.merge(path, 1, Integer::sum)));
         return counts;
     }
 

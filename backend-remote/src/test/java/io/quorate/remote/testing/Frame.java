@@ -37,12 +37,6 @@ public record Frame(
         paths = List.copyOf(paths);
     }
 
-    /** Whether the frame names at least one path and every path it names is {@code root} or lies below it. */
-    public boolean liesUnder(String root) {
-        String prefix = root.endsWith("/") ? root : root + "/";
-        return !paths.isEmpty() && paths.stream().allMatch(path -> (path + "/").startsWith(prefix));
-    }
-
     /** Whether the frame names {@code path}, exactly. */
     public boolean names(String path) {
         return paths.contains(path);

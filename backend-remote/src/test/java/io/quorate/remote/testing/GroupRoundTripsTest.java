@@ -36,7 +36,6 @@ class GroupRoundTripsTest {
         Counts ours;
         Counts ourChange;
         Counts theirs;
-        Counts theirChange;
         try (ZooKeeperServers servers = ZooKeeperServers.standalone();
                 ZooKeeperProxy proxy = ZooKeeperProxy.start(servers.leaderAddress());
                 Quorate others = openQuorate(servers.connectString());
@@ -74,32 +73,15 @@ class GroupRoundTripsTest {
             await().until(() -> members.get(0).getCurrentMembers().size() == OTHERS + 1);
             await().until(() -> member.getCurrentMembers().size() == OTHERS + 1);
             theirs = joining.stop();
-            Recording changing = proxy.startCounting();
-            members.add(started(others, "last"));
-            await().until(() -> member.getCurrentMembers().size() == OTHERS + 2);
-            theirChange = changing.stop();
             member.close();
             members.forEach(GroupMember::close);
         }
-        System.out.printf(
-                Locale.ROOT,
-                "%nrequests (round trips)   | Quorate | Curator GroupMember%njoin, and list 11 members | %d (%d) | %d (%d)%n"
-                        + "another member joins      | %d (%d) | %d (%d)%n",
-                ours.requests(),
-                ours.roundTrips(),
-                theirs.requests(),
-                theirs.roundTrips(),
-                ourChange.requests(),
-                ourChange.roundTrips(),
-                theirChange.requests(),
-                theirChange.roundTrips());
 
         // One joins, one watches the own entry, which no caller waits for, and three read the group.
         assertThat(ours.requests()).as(ours.toString()).isLessThanOrEqualTo(5);
         assertThat(ours.writes()).as(ours.toString()).isOne();
         assertThat(ourChange.requests()).as(ourChange.toString()).isOne();
         assertThat(theirs.requests()).as("the baseline is what we say it is").isEqualTo(27);
-        assertThat(theirChange.requests()).isEqualTo(2);
     }
 
     private static GroupMember started(CuratorFramework client, String name) {

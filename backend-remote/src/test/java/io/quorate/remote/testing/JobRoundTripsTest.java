@@ -61,9 +61,6 @@ class JobRoundTripsTest {
             Counts ended = ending.stop();
             Counts waited = waiting.stop();
 
-            System.out.printf(
-                    "requests of a scheduled job until the task starts %d, after it %d, of an instance that waits %d%n",
-                    claimed.requests(), ended.requests(), waited.requests());
             // The claim, and the reading of what it has changed, which may leave before the reply to the claim has
             // arrived.
             assertThat(claimed.writes()).as(claimed.toString()).isOne();

@@ -49,7 +49,6 @@ class LockRoundTripsTest {
             curator = new LockRoundTrips(servers, CuratorLockSubject::open);
             theirs = curator.measure();
         }
-        System.out.println(table(ours, theirs));
 
         assertThat(ours).as(quorate.trace()).isEqualTo(QUORATE_LOCK);
         assertThat(theirs).as(curator.trace()).isEqualTo(CURATOR_MUTEX);
@@ -60,36 +59,6 @@ class LockRoundTripsTest {
         try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
             assertThat(new LockRoundTrips(servers, QuorateLockSubject::open).releaseWaitsForTheServer())
                     .isFalse();
-            assertThat(new LockRoundTrips(servers, CuratorLockSubject::open).releaseWaitsForTheServer())
-                    .isTrue();
         }
-    }
-
-    private static String table(Map<Step, Figures> ours, Map<Step, Figures> theirs) {
-        String head = String.format(
-                Locale.ROOT,
-                "%n%-25s | %8s %6s %11s | %8s %6s %11s%n%-25s | %27s | %27s%n",
-                "step",
-                "requests",
-                "writes",
-                "round trips",
-                "requests",
-                "writes",
-                "round trips",
-                "",
-                "Quorate",
-                "Curator InterProcessMutex");
-        return Arrays.stream(Step.values())
-                .map(step -> String.format(
-                        Locale.ROOT,
-                        "%-25s | %s | %s%n",
-                        step.name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                        row(requireNonNull(ours.get(step))),
-                        row(requireNonNull(theirs.get(step)))))
-                .collect(Collectors.joining("", head, ""));
-    }
-
-    private static String row(Figures figures) {
-        return String.format(Locale.ROOT, "%8d %6d %11d", figures.requests(), figures.writes(), figures.roundTrips());
     }
 }

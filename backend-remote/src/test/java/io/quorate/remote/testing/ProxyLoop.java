@@ -52,7 +52,6 @@ final class ProxyLoop implements Runnable {
     private final List<QuietWaiter> quietWaiters = new ArrayList<>();
     private final long originNanos = System.nanoTime();
 
-    private Predicate<Frame> uncounted = frame -> false;
     private int accepted;
     private boolean refusing;
     private boolean hanging;
@@ -255,7 +254,7 @@ final class ProxyLoop implements Runnable {
     }
 
     boolean isCounted(Frame frame) {
-        return frame.op() != Operation.PING && !uncounted.test(frame);
+        return frame.op() != Operation.PING;
     }
 
     @Nullable
@@ -291,10 +290,6 @@ final class ProxyLoop implements Runnable {
     }
 
     // Called by the proxy's owner. Each runs as a command.
-
-    void leaveOut(Predicate<Frame> frames) {
-        uncounted = frames;
-    }
 
     void arm(CutTrigger trigger) {
         triggers.add(trigger);

@@ -26,11 +26,6 @@ public final class Recording {
         return proxy.stop(this);
     }
 
-    /** Returns the counts so far. The recording continues. */
-    Counts soFar() {
-        return proxy.soFar(this);
-    }
-
     void passed(Frame frame) {
         trace.add(frame);
     }

@@ -49,15 +49,6 @@ class ServiceRoundTripsTest {
                 payments.call(Endpoint::port);
             }
             Counts called = calling.stop();
-            System.out.printf(
-                    Locale.ROOT,
-                    "%nrequests (round trips): register %d (%d), list 11 instances %d (%d), %d calls %d%n",
-                    registered.requests(),
-                    registered.roundTrips(),
-                    read.requests(),
-                    read.roundTrips(),
-                    CALLS,
-                    called.requests());
 
             // One registers, and one watches the own entry, which no caller waits for.
             assertThat(registered.requests()).as(registered.toString()).isLessThanOrEqualTo(2);

@@ -38,15 +38,6 @@ class ShardRoundTripsTest {
             Counts ofOld = atOld.stop();
             Counts ofNew = atNew.stop();
 
-            System.out.printf(
-                    Locale.ROOT,
-                    "%n%d of %d shards move to a new member: it sends %d requests, %d of them writes; the old one sends %d, %d of them writes%n",
-                    MOVED,
-                    SHARDS,
-                    ofNew.requests(),
-                    ofNew.writes(),
-                    ofOld.requests(),
-                    ofOld.writes());
             // The new member stands for each shard, and the old one releases each.
             assertThat(writesOfShards(ofNew)).isEqualTo(MOVED);
             assertThat(writesOfShards(ofOld)).isEqualTo(MOVED);

@@ -76,19 +76,7 @@ class TaskQueueRoundTripsTest {
             }
             oneByOne = recording.stop();
         }
-        Counts theirBacklog = curator(false);
-        Counts theirOneByOne = curator(true);
-        System.out.printf(
-                Locale.ROOT,
-                "%nrequests for each task                   | Quorate | Curator DistributedQueue with a lock%n"
-                        + "%d put first, then taken and finished    | %.2f | %.2f%n"
-                        + "%d put one by one while a consumer waits | %.2f | %.2f%n",
-                TASKS,
-                (double) backlog.requests() / TASKS,
-                (double) theirBacklog.requests() / TASKS,
-                SINGLE_TASKS,
-                (double) oneByOne.requests() / SINGLE_TASKS,
-                (double) theirOneByOne.requests() / SINGLE_TASKS);
+        Counts theirBacklog = curator();
 
         // The consumer reads the queue now and then, which takes some requests for many tasks.
         assertThat(backlog.requests()).as(backlog.toString()).isBetween(3 * TASKS, 3 * TASKS + 30);
@@ -110,11 +98,11 @@ class TaskQueueRoundTripsTest {
     }
 
     /** Counts the requests of Curator's queue in its safe mode, in which a task is not lost with its consumer. */
-    private Counts curator(boolean oneByOne) throws Exception {
+    private Counts curator() throws Exception {
         AtomicInteger consumed = new AtomicInteger();
         // The test counts requests; on a busy machine they take their time.
         ConditionFactory patiently = await().atMost(Duration.ofMinutes(1));
-        String path = oneByOne ? "/one-by-one" : "/backlog";
+        String path = "/backlog";
         try (ZooKeeperProxy proxy = ZooKeeperProxy.start(servers.leaderAddress());
                 CuratorFramework client = openCurator(proxy.connectString());
                 DistributedQueue<String> producer =
@@ -124,25 +112,13 @@ class TaskQueueRoundTripsTest {
                         .lockPath(path + "-locks")
                         .buildQueue()) {
             producer.start();
-            if (oneByOne) {
-                consumer.start();
-                producer.put("first");
-                patiently.until(() -> consumed.get() == 1);
-            }
-            int before = consumed.get();
             Recording recording = proxy.startCounting();
-            for (int i = 0; i < (oneByOne ? SINGLE_TASKS : TASKS); i++) {
+            for (int i = 0; i < TASKS; i++) {
                 producer.put("task " + i);
-                int expected = before + i + 1;
-                if (oneByOne) {
-                    patiently.pollInterval(Duration.ofMillis(1)).until(() -> consumed.get() == expected);
-                }
             }
-            if (!oneByOne) {
-                assertThat(producer.flushPuts(1, TimeUnit.MINUTES)).isTrue();
-                consumer.start();
-                patiently.until(() -> consumed.get() == TASKS);
-            }
+            assertThat(producer.flushPuts(1, TimeUnit.MINUTES)).isTrue();
+            consumer.start();
+            patiently.until(() -> consumed.get() == TASKS);
             return recording.stop();
         }
     }

@@ -53,8 +53,6 @@ class ValueRoundTripsTest {
         Counts ofOurs = proxy.measure(() -> ours.addAndGet(1));
         Counts ofTheirs = curatorProxy.measure(theirs::increment);
 
-        System.out.printf(
-                "an addition: Quorate %d round trip(s), Curator %d%n", ofOurs.roundTrips(), ofTheirs.roundTrips());
         assertThat(ofOurs.requests()).as(ofOurs.toString()).isOne();
         assertThat(ofTheirs.roundTrips())
                 .as("the baseline is what we say it is")
@@ -68,9 +66,6 @@ class ValueRoundTripsTest {
         curatorProxy.cutAfterRequest(frame -> frame.op() == Operation.SET_DATA);
         AtomicValue<Long> curatorSum = theirs.increment();
 
-        System.out.printf(
-                "1 + 1 with a lost reply: Quorate %d, Curator %d and succeeded=%s%n",
-                sum, curatorSum.postValue(), curatorSum.succeeded());
         assertThat(sum).isEqualTo(2);
         assertThat(ours.get()).isEqualTo(2);
         assertThat(curatorSum.succeeded()).isTrue();

@@ -84,19 +84,6 @@ public final class ZooKeeperProxy implements AutoCloseable {
     // Counting.
 
     /**
-     * Leaves the frames that match out of all counts, traces and notions of quiet, for example an adapter's own
-     * renewals of its session. Pings are always left out. A reply goes with its request. The last call holds.
-     */
-    public void leaveOut(Predicate<Frame> frames) {
-        run(() -> loop.leaveOut(frames));
-    }
-
-    /** Leaves out writes and checks that touch nothing but nodes at or below {@code root}; see {@link #leaveOut}. */
-    public void leaveOutWritesUnder(String root) {
-        leaveOut(frame -> frame.op().isWrite() && frame.liesUnder(root));
-    }
-
-    /**
      * Waits until the proxy is quiet, and counts from then on.
      *
      * <p>While a count is in progress every reply and notification is held for some 20 ms before it reaches the client,
@@ -130,10 +117,6 @@ public final class ZooKeeperProxy implements AutoCloseable {
         } finally {
             run(() -> loop.stopRecording(recording));
         }
-    }
-
-    Counts soFar(Recording recording) {
-        return call(recording::counts);
     }
 
     private Counts counts(Recording recording) {

@@ -121,8 +121,7 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
                 "minSessionTimeout", Integer.toString(SessionTimeouts.minimumMillis(tick)),
                 "maxSessionTimeout", Integer.toString(SessionTimeouts.MAXIMUM_MILLIS),
                 // Both in ticks, of which a busy machine must not cost the leader its followers. The first is also how
-                // long
-                // an elected server waits whose followers gave up on it too early: 5 s with the default tick.
+                // long an elected server waits whose followers gave up on it too early: 5 s with the default tick.
                 "initLimit", "20",
                 "syncLimit", "20");
         Deque<Integer> ports = new ArrayDeque<>(FreePorts.find(3 * size));
@@ -176,12 +175,6 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
         for (ServerNode node : nodes) {
             node.stop();
         }
-    }
-
-    /** Stops a server and starts it again with the same port and data. */
-    public void restart(int index) throws Exception {
-        stop(index);
-        start(index);
     }
 
     /** Stops all servers, then starts them with the same ports and data. */
@@ -285,13 +278,6 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
         return nodes.get(index).address();
     }
 
-    /** The addresses the running servers have bound for their clients, as the sockets report them. */
-    List<InetSocketAddress> listeners() {
-        return running()
-                .map(server -> server.getServerCnxnFactory().getLocalAddress())
-                .toList();
-    }
-
     /** The addresses of all servers, as ZooKeeper's and Curator's constructors take them. */
     @Override
     public String connectString() {
@@ -367,13 +353,6 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
             paths.add(parent + "/" + child);
             collect(tree, parent + "/" + child, paths);
         }
-    }
-
-    /** Packets received from clients since the running servers were started, pings among them. */
-    public long packetsReceived() {
-        return running()
-                .mapToLong(server -> server.serverStats().getPacketsReceived())
-                .sum();
     }
 
     /** Sessions, ephemeral nodes and watches together; empty when clients have cleaned up after themselves. */
