@@ -674,6 +674,10 @@
                   <exclude>io.quorate.backup.internal</exclude>
                   <exclude>io.quorate.config.internal</exclude>
                   <exclude>io.quorate.queue.internal</exclude>
+                  <exclude>io.quorate.remote.internal.operation</exclude>
+                  <exclude>io.quorate.remote.internal.request</exclude>
+                  <exclude>io.quorate.remote.internal.session</exclude>
+                  <exclude>io.quorate.remote.internal.watch</exclude>
                   <exclude>io.quorate.embedded.log</exclude>
                   <exclude>io.quorate.embedded.member</exclude>
                   <exclude>io.quorate.embedded.session</exclude>

@@ -1,5 +1,11 @@
 package io.quorate.remote;
 
+import io.quorate.remote.internal.session.ClientProperties;
+import io.quorate.remote.internal.session.CuratorSettings;
+import io.quorate.remote.internal.session.ServerAddresses;
+import io.quorate.remote.internal.session.ServerStatus;
+import io.quorate.remote.internal.session.Servers;
+import io.quorate.remote.internal.session.SessionConnector;
 import io.quorate.ForAuthors;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
@@ -35,7 +41,6 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class ZooKeeperBackend implements Backend {
 
-    private static final Set<Role> SERVING = EnumSet.of(Role.LEADER, Role.STANDALONE, Role.FOLLOWER, Role.OBSERVER);
 
     private final ZooKeeperOptions config;
     private final Capabilities capabilities;
@@ -50,7 +55,7 @@ public final class ZooKeeperBackend implements Backend {
                 config.maxCommitSize(),
                 config.minSessionTimeout(),
                 config.maxSessionTimeout());
-        this.servers = new Servers(config);
+        this.servers = new Servers(config.forClient());
     }
 
     /**
@@ -78,7 +83,7 @@ public final class ZooKeeperBackend implements Backend {
     public CompletableFuture<Session> open(SessionOptions options) {
         capabilities.check(options);
         requireOpen();
-        SessionConnector opening = new SessionConnector(config, capabilities, options, servers, sessions::remove);
+        SessionConnector opening = new SessionConnector(config.forClient(), capabilities, options, servers, sessions::remove);
         sessions.add(opening);
         CompletableFuture<Session> session = opening.start();
         if (closed) {
@@ -118,14 +123,7 @@ public final class ZooKeeperBackend implements Backend {
     @Override
     public CompletableFuture<BackendView> describe() {
         requireOpen();
-        return servers.statuses().thenApply(statuses -> {
-            Optional<ServerStatus> leader =
-                    statuses.stream().filter(ServerStatus::leads).findFirst();
-            List<Member> members =
-                    statuses.stream().map(status -> status.comparedWith(leader)).toList();
-            boolean available = members.stream().map(Member::role).anyMatch(SERVING::contains);
-            return ServerStatus.wholeEnsemble(statuses).orElse(new BackendView("zookeeper", available, members));
-        });
+        return servers.statuses().thenApply(ServerStatus::viewOf);
     }
 
     @Override

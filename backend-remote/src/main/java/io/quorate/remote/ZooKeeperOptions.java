@@ -1,5 +1,10 @@
 package io.quorate.remote;
 
+import io.quorate.remote.internal.session.ClientOptions;
+import io.quorate.remote.internal.request.Libraries;
+import io.quorate.remote.internal.session.ServerAddresses;
+import org.apache.curator.framework.AuthInfo;
+
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Joiner;
@@ -29,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class ZooKeeperOptions {
 
     /** The default of {@link #connectionTimeout()}: 10 seconds. */
-    public static final Duration DEFAULT_CONNECTION_TIMEOUT = Duration.ofSeconds(10);
+    public static final Duration DEFAULT_CONNECTION_TIMEOUT = ClientOptions.DEFAULT_CONNECTION_TIMEOUT;
 
     /**
      * The default of {@link #maxRequestBytes()}: ZooKeeper's own default limit of 1 MiB, less a reserve for headers.
@@ -214,10 +219,6 @@ public final class ZooKeeperOptions {
             return new Secret(Bytes.utf8(text));
         }
 
-        byte[] reveal() {
-            return bytes.toByteArray();
-        }
-
         @Override
         public boolean equals(Object other) {
             return other instanceof Secret that && bytes.equals(that.bytes);
@@ -272,6 +273,22 @@ public final class ZooKeeperOptions {
         }
     }
 
+    ClientOptions forClient() {
+        return new ClientOptions(
+                connectString(),
+                connectionTimeout,
+                namespace,
+                authentication instanceof Authentication.Digest digest ? List.of(login(digest)) : List.of(),
+                authentication instanceof Authentication.Sasl,
+                acl(),
+                !(accessControl instanceof AccessControl.Automatic),
+                clientProperties,
+                maxRequestBytes,
+                deferSetup,
+                curator,
+                ticker);
+    }
+
     /** Returns the access control list of new nodes. */
     List<ACL> acl() {
         if (accessControl instanceof AccessControl.Explicit explicit) {
@@ -283,11 +300,9 @@ public final class ZooKeeperOptions {
         return creatorOnly ? ZooDefs.Ids.CREATOR_ALL_ACL : ZooDefs.Ids.OPEN_ACL_UNSAFE;
     }
 
-    /** Returns the credentials that the {@code digest} scheme sends. */
-    static byte[] credentials(Authentication.Digest digest) {
-        return com.google.common.primitives.Bytes.concat(
-                (digest.user() + ":").getBytes(StandardCharsets.UTF_8),
-                digest.secret().reveal());
+    private static AuthInfo login(Authentication.Digest digest) {
+        String text = digest.user() + ":" + digest.secret().bytes.utf8();
+        return new AuthInfo("digest", text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns all options except secrets. Of the client properties, it contains only the names. */

@@ -19,8 +19,8 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "org.slf4j",
             "org.jspecify.annotations");
     private static final Set<String> THREAD_OWNERS =
-            Set.of("io.quorate.remote.Connection", "io.quorate.remote.Servers");
-    private static final Set<String> RANDOM_SOURCES = Set.of("io.quorate.remote.Tickets");
+            Set.of("io.quorate.remote.internal.session.Connection", "io.quorate.remote.internal.session.Servers");
+    private static final Set<String> RANDOM_SOURCES = Set.of("io.quorate.remote.internal.request.Tickets");
 
     @Override
     protected Set<String> allowedPackages() {
@@ -30,7 +30,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     /** ZooKeeper's decoder takes its limit from a system property, whatever the client's configuration says. */
     @Override
     protected Set<String> propertyReaders() {
-        return Set.of("io.quorate.remote.ClientProperties");
+        return Set.of("io.quorate.remote.internal.session.ClientProperties");
     }
 
     @Override

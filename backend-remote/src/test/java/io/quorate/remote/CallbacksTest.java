@@ -1,5 +1,6 @@
 package io.quorate.remote;
 
+import io.quorate.remote.internal.request.Callbacks;
 import static io.quorate.remote.ZooKeeperSessionTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -223,7 +224,7 @@ final class CallbacksTest {
     void onlyOneClassCreatesCallbacks() throws Exception {
         List<String> creators = new ArrayList<>();
         for (Map.Entry<String, List<String>> file : ConstantPools.symbols().entrySet()) {
-            Class<?> type = Class.forName("io.quorate.remote." + file.getKey().replace(".class", ""));
+            Class<?> type = Class.forName(file.getKey());
             if (Watcher.class.isAssignableFrom(type)
                     || AsyncCallback.class.isAssignableFrom(type)
                     || file.getValue().stream().anyMatch(LAMBDA.asMatchPredicate())) {

@@ -1,5 +1,7 @@
 package io.quorate.remote;
 
+import io.quorate.remote.internal.session.Connection;
+import io.quorate.remote.internal.session.CuratorSettings;
 import static io.quorate.remote.ZooKeeperSessionTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -77,7 +79,7 @@ final class ClientPropertiesTest {
         }
         keys.forEach(key -> System.setProperty(key, "4711"));
         ZKClientConfig plain = new ZKClientConfig();
-        ZKClientConfig ours = Connection.clientConfig(new CuratorSettings(OPTIONS));
+        ZKClientConfig ours = Connection.clientConfig(new CuratorSettings(OPTIONS.forClient()));
 
         assertThat(keys)
                 .hasSizeGreaterThan(10)
@@ -88,7 +90,7 @@ final class ClientPropertiesTest {
     @Test
     void bufferLimitRaisesRepliesAndLowersValues() {
         System.setProperty("jute.maxbuffer", "0x20000000");
-        assertThat(Connection.clientConfig(new CuratorSettings(OPTIONS)).getInt("jute.maxbuffer", 0))
+        assertThat(Connection.clientConfig(new CuratorSettings(OPTIONS.forClient())).getInt("jute.maxbuffer", 0))
                 .isEqualTo(0x20000000);
 
         System.setProperty("jute.maxbuffer", "300000");
@@ -102,7 +104,7 @@ final class ClientPropertiesTest {
         ZKClientConfig shared = new ZKClientConfig();
         Connection.clientConfig(new CuratorSettings(OPTIONS.toBuilder()
                 .curator(() -> CuratorFrameworkFactory.builder().zkClientConfig(shared))
-                .build()));
+                .build().forClient()));
 
         assertThat(shared.getProperty("jute.maxbuffer")).isNull();
     }
@@ -167,8 +169,7 @@ final class ClientPropertiesTest {
         @Override
         public List<Duration> get() {
             CuratorSettings settings = new CuratorSettings(ZooKeeperOptions.builder("unused")
-                    .curator(CuratorFrameworkFactory::builder)
-                    .build());
+                    .curator(CuratorFrameworkFactory::builder).build().forClient());
             return List.of(settings.sessionTimeout(SessionOptions.builder("x").build()), settings.connectionTimeout());
         }
     }

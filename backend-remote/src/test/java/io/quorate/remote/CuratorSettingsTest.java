@@ -1,5 +1,6 @@
 package io.quorate.remote;
 
+import io.quorate.remote.internal.session.CuratorSettings;
 import static io.quorate.remote.ZooKeeperSessionTest.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Map.entry;
@@ -312,9 +313,9 @@ final class CuratorSettingsTest {
                             .timeout())
                     .isEqualTo(own);
         }
-        assertThat(new CuratorSettings(options(builder).build()).connectionTimeout())
+        assertThat(new CuratorSettings(options(builder).build().forClient()).connectionTimeout())
                 .hasSeconds(12);
-        assertThat(new CuratorSettings(options(builder).connectionTimeout(own).build()).connectionTimeout())
+        assertThat(new CuratorSettings(options(builder).connectionTimeout(own).build().forClient()).connectionTimeout())
                 .isEqualTo(own);
     }
 

@@ -1,4 +1,5 @@
 package io.quorate.remote;
+
 import io.quorate.leader.Leadership;
 import io.quorate.leader.LeaderLatch;
 import java.util.function.BooleanSupplier;

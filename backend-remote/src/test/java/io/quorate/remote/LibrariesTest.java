@@ -34,14 +34,14 @@ final class LibrariesTest {
                     .forEach((file, symbols) -> symbols.stream()
                             .filter(OF_LIBRARY.asMatchPredicate())
                             .filter(symbol -> !exists(symbol, oldest))
-                            .forEach(symbol -> missing.add(file + " " + symbol)));
+                            .forEach(symbol -> missing.add(file.replaceFirst(".*\\.", "") + " " + symbol)));
             assertThat(missing)
                     .as("use an older API, or let the class Libraries check that the newer one exists")
                     .containsExactlyInAnyOrder(
-                            "Libraries.class org/apache/zookeeper/WatchedEvent.getZxid:()J",
+                            "Libraries org/apache/zookeeper/WatchedEvent.getZxid:()J",
                             // These two catch the NoSuchMethodError.
-                            "PinnedHandle.class org/apache/zookeeper/Testable.closeSocket:()V",
-                            "CuratorSettings.class org/apache/curator/framework/CuratorFrameworkFactory$Builder"
+                            "PinnedHandle org/apache/zookeeper/Testable.closeSocket:()V",
+                            "CuratorSettings org/apache/curator/framework/CuratorFrameworkFactory$Builder"
                                     + ".compressionEnabled:()Z");
         }
     }

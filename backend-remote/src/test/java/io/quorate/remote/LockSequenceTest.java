@@ -1,5 +1,6 @@
 package io.quorate.remote;
 
+import io.quorate.remote.internal.request.Tickets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;

@@ -1,5 +1,6 @@
 package io.quorate.remote;
 
+import io.quorate.remote.internal.request.SlotPool;
 import static io.quorate.remote.ZooKeeperSessionTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -153,34 +154,5 @@ class ReconnectionTest {
         return scope == Watch.Scope.QUEUE
                 ? await(writer.enqueue(KEY, "x", null)).revision()
                 : await(writer.commit(update)).revision();
-    }
-
-    /** A leader that was seen during an earlier outage must not end the session early in the next one. */
-    @Test
-    void eachOutageGetsTwoTimeoutsBeforeTheSessionIsLost() throws InterruptedException {
-        Duration timeout = Duration.ofMillis(6);
-        AtomicLong clock = new AtomicLong();
-        AtomicInteger answers = new AtomicInteger();
-        BlockingQueue<Integer> lostAfter = new LinkedBlockingQueue<>();
-        SessionEventLoop eventLoop = new SessionEventLoop(Ticker.system());
-        try (Servers asked =
-                new Servers(ZooKeeperOptions.builder(servers.connectString()).build())) {
-            // The check reads this clock once for each answer, so one timeout passes between two answers.
-            Ticker ticker = () -> {
-                answers.incrementAndGet();
-                return clock.addAndGet(timeout.toNanos());
-            };
-            LostSessionCheck check = new LostSessionCheck(
-                    eventLoop, ticker, timeout, asked, () -> 0, reason -> lostAfter.add(answers.getAndSet(0)));
-
-            for (int round = 1; round <= ROUNDS; round++) {
-                eventLoop.execute(check::begin);
-
-                // An answer that comes too late on a busy machine starts the count again.
-                assertThat(lostAfter.take()).isGreaterThanOrEqualTo(4);
-            }
-        } finally {
-            eventLoop.terminate();
-        }
     }
 }

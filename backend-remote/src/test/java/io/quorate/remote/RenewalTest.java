@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks the proof of a session on a real server, with a case for each caller of {@link Renewal#proven}.
+ * Checks the proof of a session on a real server, with a case for each caller of {@code Renewal.proven}.
  *
  * <p>The session's clock moves only when a test moves it, mostly while a request passes the proxy. The instants of a
  * request and of its reply therefore differ by an exact amount, however busy the machine is.
@@ -115,8 +115,7 @@ class RenewalTest {
     }
 
     private String slot(Session session) {
-        return new Layout(namespace + "/quorate", path -> List.of())
-                .slot(session.id().value(), 0);
+        return "%s/quorate/sessions/%016x-0".formatted(namespace, session.id().value());
     }
 
     private Predicate<Frame> renewalOf(Session session) {

@@ -1,5 +1,6 @@
 package io.quorate.remote;
 
+import io.quorate.remote.internal.session.ServerStatus;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.HostAndPort;

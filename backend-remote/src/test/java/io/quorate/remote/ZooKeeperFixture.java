@@ -1,5 +1,7 @@
 package io.quorate.remote;
 
+import java.util.Optional;
+
 import io.quorate.Key;
 import io.quorate.remote.testing.Frame;
 import io.quorate.remote.testing.Operation;
@@ -84,6 +86,11 @@ public class ZooKeeperFixture extends RealTimeFixture {
 
         String connectString() {
             return proxies.stream().map(ZooKeeperProxy::connectString).collect(Collectors.joining(","));
+        }
+
+        boolean carries(Session session) {
+            ZooKeeper known = handle;
+            return known != null && known.getSessionId() == session.id().value();
         }
 
         void arm(boolean afterRequest) {
@@ -182,13 +189,11 @@ public class ZooKeeperFixture extends RealTimeFixture {
     }
 
     private Link link(Session session) {
-        for (Link link : links) {
-            ZooKeeper handle = link.handle;
-            if (handle != null && handle.getSessionId() == session.id().value()) {
-                return link;
-            }
-        }
-        throw new IllegalArgumentException("not a session of this fixture: " + session.id());
+        return findLink(session).orElseThrow(() -> new IllegalArgumentException("not of this fixture: " + session.id()));
+    }
+
+    private Optional<Link> findLink(Session session) {
+        return links.stream().filter(link -> link.carries(session)).findFirst();
     }
 
     /** Returns the proxy of a session on a single server. */
@@ -224,7 +229,7 @@ public class ZooKeeperFixture extends RealTimeFixture {
         }
     }
 
-    /** Half of the timeout: see {@link Renewal}. */
+    /** Half of the timeout: see {@code Renewal}. */
     @Override
     public Duration longestProof() {
         return timeout.dividedBy(2).minus(proofMargin());
@@ -374,7 +379,7 @@ public class ZooKeeperFixture extends RealTimeFixture {
     /** A server counts a persistent watch for the data and for the children. */
     @Override
     public int watchesPerAbsoluteWatch(Session session) {
-        return session.unwrap(ZooKeeperSession.class).isPresent() ? 2 : 1;
+        return findLink(session).isPresent() ? 2 : 1;
     }
 
     @Override

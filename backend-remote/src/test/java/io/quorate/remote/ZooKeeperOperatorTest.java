@@ -1,4 +1,5 @@
 package io.quorate.remote;
+
 import static io.quorate.remote.ZooKeeperSessionTest.await;
 import org.awaitility.Awaitility;
 import java.util.ArrayList;

@@ -1,4 +1,5 @@
 package io.quorate.remote;
+
 import io.quorate.QuorateException;
 import io.quorate.spi.WatchListener;
 import io.quorate.remote.testing.ZooKeeperServers;

@@ -103,14 +103,17 @@ final class PublicApi {
         return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
     }
 
-    /** Tests run on the class path, so this reads the descriptor. A module without one exports all its packages. */
+    /**
+     * Tests run on the class path, so this reads the descriptor. A module without one exports all its packages, except
+     * those with {@code internal} in their names.
+     */
     private boolean isExported(Class<?> type) {
         return descriptors
                 .computeIfAbsent(locationOf(type), PublicApi::descriptorAt)
                 .map(module -> module.exports().stream()
                         .anyMatch(exports ->
                                 !exports.isQualified() && exports.source().equals(type.getPackageName())))
-                .orElse(true);
+                .orElse(!type.getPackageName().contains(".internal"));
     }
 
     private static Optional<ModuleDescriptor> descriptorAt(Path location) {

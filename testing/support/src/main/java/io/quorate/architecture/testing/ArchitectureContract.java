@@ -216,7 +216,7 @@ public abstract class ArchitectureContract {
                 && type.getEnclosingClass().map(ArchitectureContract::isPublic).orElse(true);
     }
 
-    /** Returns the packages that every module may use: those that the descriptor exports, or all if there is none. */
+    /** Returns the packages that the descriptor exports. Without one, returns all but those named {@code internal}. */
     private Set<String> exportedPackages() throws URISyntaxException {
         return ModuleFinder.of(location()).findAll().stream()
                 .map(ModuleReference::descriptor)
@@ -225,7 +225,8 @@ public abstract class ArchitectureContract {
                 .map(module -> module.exports().stream()
                         .filter(exports -> !exports.isQualified())
                         .map(ModuleDescriptor.Exports::source))
-                .orElseGet(() -> mainClasses.stream().map(JavaClass::getPackageName))
+                .orElseGet(() ->
+                        mainClasses.stream().map(JavaClass::getPackageName).filter(name -> !name.contains(".internal")))
                 .collect(Collectors.toSet());
     }
 

@@ -1,0 +1,176 @@
+package io.quorate.remote.internal.operation;
+
+import io.quorate.remote.internal.request.IncarnationStripes;
+import io.quorate.remote.internal.request.Renewal;
+import io.quorate.remote.internal.request.Replies;
+import io.quorate.remote.internal.request.SessionContext;
+import io.quorate.QuorateException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates the revisions that one commit expects into versions that ZooKeeper can check. A version starts again when
+ * a node is created again, so the commit also checks each key's stripe, a shared node that counts creations.
+ *
+ * <p>Unknown revisions are looked up together with the stripes of their keys, in one atomic read. If a key has a later
+ * revision, the expectation can never be met again. The commit is then sent with a check that fails, so that the server
+ * names the first failed check. If the key has an earlier revision or does not exist, the server may lag behind, so the
+ * look-up is repeated behind a barrier.
+ *
+ * <p>The stripes count only creations by adapters with the same namespace. The commit therefore also writes the
+ * expected revisions to slot 0. An embedded ensemble, whose own clients know no stripes, compares them with the nodes.
+ * A ZooKeeper server only stores them. On both, the write fails after a recursive deletion of the adapter's nodes,
+ * which lets the stripes count from the start.
+ */
+final class ExpectedRevisions {
+
+    /** A revision that a key must have. */
+    private record Expectation(String path, long revision) {}
+
+    private final SessionContext context;
+    private final List<Expectation> required = new ArrayList<>();
+    private final Set<Expectation> unsatisfiable = new HashSet<>();
+    private Renewal.@Nullable Barrier barrier;
+    private boolean behindBarrier;
+
+    ExpectedRevisions(SessionContext context) {
+        this.context = context;
+    }
+
+    void begin() {
+        required.clear();
+    }
+
+    /** Adds an expectation. Call this in the order of the guards and operations. */
+    void require(String path, long revision) {
+        required.add(new Expectation(path, revision));
+    }
+
+    /**
+     * Returns whether every expectation can be checked. If not, looks up the unknown revisions and sends the commit
+     * again.
+     */
+    boolean known(SlottedWrite commit) {
+        boolean known = true;
+        Map<Integer, Integer> stripeVersions = new TreeMap<>();
+        for (Expectation expectation : required) {
+            known &= unsatisfiable.contains(expectation) || agree(expectation, stripeVersions);
+        }
+        if (!known) {
+            lookUp(commit);
+        }
+        return known;
+    }
+
+    /**
+     * Returns whether the key was observed at its revision, and at the same version of its stripe as the other keys.
+     */
+    private boolean agree(Expectation expectation, Map<Integer, Integer> stripeVersions) {
+        IncarnationStripes.Observation seen = context.stripes().observation(expectation.path(), expectation.revision());
+        if (seen == null) {
+            return false;
+        }
+        Integer other =
+                stripeVersions.putIfAbsent(IncarnationStripes.stripeOf(expectation.path()), seen.stripeVersion());
+        return other == null || other == seen.stripeVersion();
+    }
+
+    private void lookUp(SlottedWrite commit) {
+        Set<Integer> stripes = new LinkedHashSet<>();
+        // Look up all keys again, so that their observations belong to the same versions of the stripes.
+        required.forEach(expectation -> stripes.add(IncarnationStripes.stripeOf(expectation.path())));
+        List<Expectation> wanted = new ArrayList<>(required);
+        List<Op> reads = new ArrayList<>();
+        stripes.forEach(stripe -> reads.add(Op.getData(context.stripes().node(stripe))));
+        wanted.forEach(expectation -> reads.add(Op.getData(expectation.path())));
+        barrier = behindBarrier ? context.renewal().barrier(context.renewal().mark()) : null;
+        Renewal.Barrier before = barrier;
+        context.requests().multi(commit, reads, (code, results) -> {
+            if (results.isEmpty()) {
+                commit.failNow(Replies.failure(code, "looking up a revision"));
+                return;
+            }
+            if (absorb(commit, new ArrayList<>(stripes), wanted, results, before)) {
+                commit.send();
+            }
+        });
+    }
+
+    private boolean absorb(
+            SlottedWrite commit,
+            List<Integer> stripes,
+            List<Expectation> wanted,
+            List<OpResult> results,
+            Renewal.@Nullable Barrier before) {
+        QuorateException refusal = before == null ? null : before.failure();
+        if (refusal != null) {
+            commit.failNow(refusal);
+            return false;
+        }
+        for (int i = 0; i < stripes.size(); i++) {
+            if (!(results.get(i) instanceof OpResult.GetDataResult stripe)) {
+                commit.restoreLayout();
+                return false;
+            }
+            context.stripes().stripeRead(stripes.get(i), stripe.getStat().getVersion());
+        }
+        boolean fresh = before != null && before.isAcknowledged();
+        for (int i = 0; i < wanted.size(); i++) {
+            evaluate(wanted.get(i), results.get(stripes.size() + i), fresh);
+        }
+        return true;
+    }
+
+    private void evaluate(Expectation expectation, OpResult read, boolean fresh) {
+        if (read instanceof OpResult.GetDataResult found) {
+            long revision = found.getStat().getMzxid();
+            context.stripes()
+                    .observed(expectation.path(), revision, found.getStat().getVersion());
+            if (revision > expectation.revision() || (fresh && revision != expectation.revision())) {
+                unsatisfiable.add(expectation);
+            } else if (revision < expectation.revision()) {
+                behindBarrier = true;
+            }
+        } else if (fresh || Replies.code(read) != Code.NONODE) {
+            // The client may not read the key, so the commit must fail there.
+            unsatisfiable.add(expectation);
+        } else {
+            behindBarrier = true;
+        }
+    }
+
+    /** Adds the checks that the observations are still valid, and the expected revisions. */
+    void addChecks(CommitPlan plan) {
+        if (required.isEmpty()) {
+            return;
+        }
+        Map<Integer, Integer> versions = new TreeMap<>();
+        for (Expectation expectation : required) {
+            if (!unsatisfiable.contains(expectation)) {
+                agree(expectation, versions);
+            }
+        }
+        versions.forEach((stripe, version) ->
+                plan.stripe(stripe, Op.check(context.stripes().node(stripe), version)));
+        plan.revisions(
+                context.layout().slot(context.id().value(), 0),
+                required.stream().map(Expectation::revision).toList());
+    }
+
+    /** Returns the version to check for the revision of a key. */
+    int version(String path, long revision) {
+        IncarnationStripes.Observation seen = context.stripes().observation(path, revision);
+        return seen == null || unsatisfiable.contains(new Expectation(path, revision))
+                ? IncarnationStripes.NO_VERSION
+                : seen.version();
+    }
+}

@@ -1,0 +1,144 @@
+package io.quorate.remote.internal.operation;
+
+import io.quorate.remote.internal.request.Chunks;
+import io.quorate.remote.internal.request.Dispatcher;
+import io.quorate.remote.internal.request.PathMapping;
+import io.quorate.remote.internal.request.Replies;
+import io.quorate.remote.internal.request.SessionContext;
+import io.quorate.remote.internal.request.Tickets;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.spi.Listing;
+import io.quorate.spi.QueueEntry;
+import io.quorate.spi.Read;
+import io.quorate.spi.TicketName;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
+
+/**
+ * Lists the children of a key.
+ *
+ * <p>The names of tickets determine their order, so that listing the keys of a queue takes one round trip. Other
+ * children are sorted by the zxid that created them, which takes a second one.
+ */
+public final class ListOperation extends ReadOperation<Listing> {
+
+    private final Key parent;
+    private final String path;
+    private final Listing.Content content;
+    private boolean exists;
+    private int generation;
+
+    public ListOperation(SessionContext context, Key parent, Listing.Content content, Read mode) {
+        super(context, mode);
+        this.parent = parent;
+        this.path = context.paths().path(parent);
+        this.content = content;
+    }
+
+    @Override
+    public Set<String> reads() {
+        return Set.of(path, Dispatcher.children(path));
+    }
+
+    @Override
+    String node() {
+        return path;
+    }
+
+    @Override
+    void request() {
+        int current = ++generation;
+        context.requests().multi(this, List.of(Op.getChildren(path)), (code, results) -> {
+            if (current == generation && counts()) {
+                listed(Replies.outcome(code, results), results);
+            }
+        });
+    }
+
+    private void listed(Code code, List<OpResult> results) {
+        if (code == Code.NONODE) {
+            exists = parent.isRoot();
+            settle(List.of(), List.of());
+            return;
+        }
+        if (code != Code.OK) {
+            fail(Replies.failure(code, "listing " + parent));
+            return;
+        }
+        exists = true;
+        List<String> names = Replies.children(results.get(0));
+        boolean ticketsOnly =
+                names.stream().allMatch(name -> TicketName.parse(name).isPresent());
+        if (ticketsOnly && content == Listing.Content.KEYS) {
+            settle(Tickets.tickets(parent, names).stream().map(QueueEntry::key).toList(), List.of());
+            return;
+        }
+        List<Key> keys = new ArrayList<>();
+        names.forEach(name -> context.paths().childKey(parent, name).ifPresent(keys::add));
+        readEntries(keys);
+    }
+
+    private void readEntries(List<Key> keys) {
+        int current = generation;
+        List<Entry> entries = new ArrayList<>();
+        List<List<String>> chunks =
+                Chunks.of(keys.stream().map(context.paths()::path).toList(), 0, false, context.maxRequestBytes());
+        int[] outstanding = {chunks.size()};
+        if (chunks.isEmpty()) {
+            ordered(entries);
+        }
+        for (List<String> chunk : chunks) {
+            context.requests().multi(this, Chunks.reads(chunk, false), (code, results) -> {
+                if (current != generation) {
+                    return;
+                }
+                if (results.isEmpty()) {
+                    generation++;
+                    fail(Replies.failure(code, "listing " + parent));
+                    return;
+                }
+                absorb(chunk, results, entries);
+                if (--outstanding[0] == 0) {
+                    ordered(entries);
+                }
+            });
+        }
+    }
+
+    private void absorb(List<String> chunk, List<OpResult> results, List<Entry> entries) {
+        for (int i = 0; i < chunk.size(); i++) {
+            if (results.get(i) instanceof OpResult.GetDataResult found) {
+                String child = chunk.get(i);
+                context.stripes()
+                        .observed(
+                                child,
+                                found.getStat().getMzxid(),
+                                found.getStat().getVersion());
+                context.paths()
+                        .key(child)
+                        .ifPresent(key -> entries.add(PathMapping.entry(key, found.getData(), found.getStat())));
+            }
+        }
+    }
+
+    private void ordered(List<Entry> entries) {
+        entries.sort(Comparator.comparingLong(Entry::createRevision).thenComparing(Entry::key));
+        settle(entries.stream().map(Entry::key).toList(), content == Listing.Content.ENTRIES ? entries : List.of());
+    }
+
+    private void settle(List<Key> keys, List<Entry> entries) {
+        Listing listing = new Listing(parent, exists, keys, entries);
+        Set<String> concerned = new HashSet<>();
+        concerned.add(path);
+        keys.forEach(key -> concerned.add(context.paths().path(key)));
+        context.dispatcher().done(this);
+        context.watches().afterRead(concerned, () -> result.settle(listing));
+    }
+}

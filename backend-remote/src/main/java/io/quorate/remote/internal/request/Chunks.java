@@ -1,0 +1,64 @@
+package io.quorate.remote.internal.request;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.zookeeper.Op;
+
+/**
+ * Splits the reading of many nodes into requests.
+ *
+ * <p>A request stays below the limit of the servers, and a reply below the limit of the client, even if the values have
+ * grown in the meantime: {@value #MOST} times the largest value is less than the client accepts.
+ */
+public final class Chunks {
+
+    /** The most nodes in one request. */
+    public static final int MOST = 512;
+
+    private static final int LEAST = 64;
+
+    private static final int REPLY_GOAL = 4 * 1024 * 1024;
+
+    private static final int REQUEST_GOAL = 400_000;
+
+    private Chunks() {}
+
+    /** Returns the number of nodes for one request, given the size of the largest value seen so far. */
+    static int count(int largestValue) {
+        return Math.max(LEAST, Math.min(MOST, REPLY_GOAL / (largestValue + 256)));
+    }
+
+    /** Splits paths into lists that fit into one request each. */
+    public static List<List<String>> of(List<String> paths, int largestValue, boolean withChildren, int maxRequestBytes) {
+        int goal = Math.min(REQUEST_GOAL, maxRequestBytes);
+        List<List<String>> chunks = new ArrayList<>();
+        List<String> chunk = new ArrayList<>();
+        int bytes = 0;
+        for (String path : paths) {
+            int size = (path.length() * 3 + 16) * (withChildren ? 2 : 1);
+            if (!chunk.isEmpty() && (chunk.size() == count(largestValue) || bytes + size > goal)) {
+                chunks.add(chunk);
+                chunk = new ArrayList<>();
+                bytes = 0;
+            }
+            chunk.add(path);
+            bytes += size;
+        }
+        if (!chunk.isEmpty()) {
+            chunks.add(chunk);
+        }
+        return chunks;
+    }
+
+    /** Returns the request for a chunk: the data of each node, followed by its children if they are wanted. */
+    public static List<Op> reads(List<String> chunk, boolean withChildren) {
+        List<Op> ops = new ArrayList<>();
+        for (String path : chunk) {
+            ops.add(Op.getData(path));
+            if (withChildren) {
+                ops.add(Op.getChildren(path));
+            }
+        }
+        return ops;
+    }
+}

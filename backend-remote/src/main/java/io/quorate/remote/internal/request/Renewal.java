@@ -1,0 +1,323 @@
+package io.quorate.remote.internal.request;
+
+import io.quorate.QuorateException;
+import io.quorate.Subscription;
+import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.BackendText;
+import io.quorate.spi.kit.Proofs;
+import io.quorate.spi.kit.SessionEventLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.data.ACL;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Writes to slot 0, an ephemeral node of the session, at regular intervals. These writes prove that the session is
+ * alive, and make reads linearizable.
+ *
+ * <p><b>Proof.</b> Let T be the negotiated session timeout. If a quorum has confirmed a write that this session sent at
+ * {@code tSend}, the leader accepted it after {@code tSend}, while it considered the session alive. The session may
+ * nevertheless expire earlier than T after that, because the write does not renew the session at the leader. The
+ * follower does: in each reply to the leader's pings, every half tick, it names the sessions that were active since the
+ * last one. These replies and the forwarded write travel on one ordered connection. When the leader accepts the write,
+ * it therefore knows of everything that the session did until half a tick before. The session is never idle for longer
+ * than T/6, the interval of the renewals. Hence the leader's last renewal of the session is at most {@code T/6 +
+ * tick/2} older than the write. With {@code tick <= T/2}, which ZooKeeper enforces unless its {@code minSessionTimeout}
+ * is lower, that is 5T/12, and the session cannot expire before {@code tSend + 7T/12}.
+ *
+ * <p>The proven deadline is {@code tSend + T/2 - epsilon}, where epsilon is the larger of 50 ms and 2 % of T. The
+ * remaining T/12 and epsilon allow for different clock rates and for a leader that pings late. A new leader gives every
+ * session a full T. An isolated follower still answers the pings of its clients, so pings prove nothing.
+ *
+ * <p>This assumes the default ratio of tick and minimum timeout, a leader that pings its followers at most T/12 late,
+ * and clock rates that differ by less than 1 %.
+ *
+ * <p><b>Barriers.</b> A read that follows a write on the same connection is served after that write was applied. A
+ * write, even one that fails, is applied only after a quorum has accepted it. The state that is read is therefore at
+ * least as new as the moment at which the write was sent. ZooKeeper's {@code sync} does not ensure this: a deposed
+ * leader that does not know it yet answers it without a quorum.
+ *
+ * <p>The writes are unconditional, so that they can be repeated. Confined to the event loop unless stated otherwise.
+ */
+public final class Renewal {
+
+    private static final Logger log = BackendText.logger(Renewal.class);
+
+    private static final byte[] NO_DATA = new byte[0];
+
+    private static final int MAX_IN_FLIGHT = 2;
+
+    private final Layout layout;
+    private final IncarnationStripes stripes;
+    private final String path;
+    private final List<ACL> acl;
+    private final SessionEventLoop eventLoop;
+    private final Dispatcher dispatcher;
+    private final Requests requests;
+    private final Ticker ticker;
+    private final long intervalNanos;
+    private final long provenNanos;
+
+    private @Nullable Subscription timer;
+    private Runnable whenDue = () -> {};
+    private int inFlight;
+    private boolean defersNodes;
+    private long lastProofSent;
+    private long revision;
+    private @Nullable Barrier newest;
+    private volatile long provenUntil;
+    private final AtomicLong sent = new AtomicLong();
+
+    /** A write behind which reads are linearizable. */
+    public static final class Barrier {
+
+        private @Nullable QuorateException failure;
+        private boolean acknowledged;
+        private long revision;
+
+        /** Returns whether the replies to the reads behind the write count. */
+        public boolean isAcknowledged() {
+            return acknowledged;
+        }
+
+        /** Returns the reason why the write was refused, if it was. */
+        public @Nullable
+        QuorateException failure() {
+            return failure;
+        }
+
+        /** Returns the revision of the write; 0 if it changed nothing. */
+        public long revision() {
+            return revision;
+        }
+    }
+
+    public Renewal(
+            Layout layout,
+            IncarnationStripes stripes,
+            long session,
+            List<ACL> acl,
+            Duration timeout,
+            Ticker ticker,
+            SessionEventLoop eventLoop,
+            Dispatcher dispatcher,
+            Requests requests) {
+        this.layout = layout;
+        this.stripes = stripes;
+        this.path = layout.slot(session, 0);
+        this.acl = acl;
+        this.ticker = ticker;
+        this.eventLoop = eventLoop;
+        this.dispatcher = dispatcher;
+        this.requests = requests;
+        long nanos = timeout.toNanos();
+        this.intervalNanos = nanos / 6;
+        this.provenNanos = nanos / 2 - Proofs.marginNanos(timeout);
+        this.lastProofSent = ticker.nanos();
+        this.provenUntil = lastProofSent;
+    }
+
+    /** Returns the instant until which the session is proven to be alive. Called by any thread. */
+    public long provenUntil() {
+        return provenUntil;
+    }
+
+    /**
+     * Returns a mark for a read that begins now: barriers that are sent after it serve the read. Called by any thread.
+     */
+    public long mark() {
+        return sent.get();
+    }
+
+    /** Returns the revision of the newest confirmed write to slot 0. The next reply is at least as new. */
+    public long revision() {
+        return revision;
+    }
+
+    /** Records a write of this session that a quorum has confirmed. */
+    public void proven(long sentAt) {
+        if (sentAt + provenNanos - provenUntil > 0) {
+            provenUntil = sentAt + provenNanos;
+        }
+        if (sentAt - lastProofSent > 0) {
+            lastProofSent = sentAt;
+        }
+        arm();
+    }
+
+    /** Lets the session work without slot 0 until a write {@linkplain #restoreNodes creates the nodes}. */
+    public void deferNodes() {
+        defersNodes = true;
+    }
+
+    public boolean defersNodes() {
+        return defersNodes;
+    }
+
+    /** Returns whether a write awaits its reply. */
+    public boolean isWaiting() {
+        return inFlight > 0;
+    }
+
+    /** Begins to renew the session. The action runs each time that a renewal is due. */
+    public void start(Runnable whenDue) {
+        this.whenDue = whenDue;
+        write();
+        arm();
+    }
+
+    public void stop() {
+        if (timer != null) {
+            timer.close();
+        }
+    }
+
+    /** Sends a barrier, or returns one that was sent after the mark, for a read that directly follows. */
+    public Barrier barrier(long mark) {
+        Barrier shared = newest;
+        return shared != null && sent.get() > mark ? shared : write();
+    }
+
+    public void disconnected() {
+        newest = null;
+        inFlight = 0;
+        stop();
+    }
+
+    /**
+     * Makes a write the first request of the new connection, so that later reads see at least the state that was seen
+     * before.
+     */
+    public void reconnected() {
+        write();
+        arm();
+    }
+
+    private void arm() {
+        if (timer != null) {
+            timer.close();
+        }
+        if (dispatcher.isConnected()) {
+            long due = Math.max(0, lastProofSent + intervalNanos - ticker.nanos());
+            timer = eventLoop.schedule(this::renew, Duration.ofNanos(due));
+        }
+    }
+
+    private void renew() {
+        if (dispatcher.isConnected() && inFlight < MAX_IN_FLIGHT) {
+            write();
+        }
+        if (dispatcher.isConnected()) {
+            whenDue.run();
+            timer = eventLoop.schedule(this::renew, Duration.ofNanos(intervalNanos));
+        }
+    }
+
+    private Barrier write() {
+        Barrier barrier = new Barrier();
+        newest = barrier;
+        sent.incrementAndGet();
+        dispatcher.submit(new Write(barrier));
+        return barrier;
+    }
+
+    /** One write to slot 0. It is not repeated on a new connection: that begins with one of its own. */
+    private final class Write extends PendingOperation {
+
+        private final Barrier barrier;
+        private boolean submitted;
+        private long epoch;
+        private long sentAt;
+
+        Write(Barrier barrier) {
+            this.barrier = barrier;
+        }
+
+        @Override
+        public void send() {
+            if (submitted) {
+                if (epoch != dispatcher.epoch()) {
+                    dispatcher.done(this);
+                }
+                return;
+            }
+            submitted = true;
+            epoch = dispatcher.epoch();
+            inFlight++;
+            sentAt = ticker.nanos();
+            requests.setData(this, path, NO_DATA, (code, stat) -> {
+                inFlight--;
+                dispatcher.done(this);
+                confirmed(code, stat.getMzxid());
+            });
+        }
+
+        private void confirmed(Code code, long zxid) {
+            if (code == Code.OK) {
+                barrier.acknowledged = true;
+                barrier.revision = zxid;
+                revision = Math.max(revision, zxid);
+                proven(sentAt);
+            } else if (code == Code.NONODE) {
+                // An operator deleted the node. A quorum has still accepted the refusal, after the leader had checked
+                // the session.
+                barrier.acknowledged = true;
+                proven(sentAt);
+                if (!defersNodes) {
+                    restore();
+                }
+            } else if (code == Code.QUOTAEXCEEDED) {
+                // Above a hard quota, ZooKeeper even refuses to shrink a node. This refusal has passed a quorum, too.
+                barrier.acknowledged = true;
+                proven(sentAt);
+            } else {
+                barrier.failure = Replies.failure(code, "renewing the session");
+                log.warn("ZooKeeper answers {} to the renewal of the session at {}", code, path);
+            }
+        }
+
+        @Override
+        public boolean isLasting() {
+            return true;
+        }
+
+        @Override
+        public void throttled() {
+            submitted = false;
+            inFlight--;
+        }
+
+        @Override
+        public void end(QuorateException cause) {}
+    }
+
+    /**
+     * Creates the adapter's nodes and slot 0 again, ahead of the next request. The stripes may have been deleted too,
+     * so their known versions are dropped before slot 0 exists again.
+     */
+    void restoreNodes(PendingOperation owner, Runnable then) {
+        defersNodes = false;
+        stripes.forgetAll();
+        layout.create(requests, owner);
+        Op slot = Op.create(path, NO_DATA, acl, CreateMode.EPHEMERAL);
+        requests.multi(owner, List.of(slot), (code, results) -> then.run());
+    }
+
+    private void restore() {
+        log.warn("{} was deleted; it is created again", path);
+        dispatcher.submit(new PendingOperation() {
+            @Override
+            public void send() {
+                restoreNodes(this, () -> dispatcher.done(this));
+            }
+
+            @Override
+            public void end(QuorateException cause) {}
+        });
+    }
+}

@@ -1,0 +1,53 @@
+package io.quorate.remote.internal.request;
+
+import io.quorate.Key;
+import io.quorate.SessionId;
+import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.SessionEventLoop;
+
+/**
+ * The parts of one session that its operations and watches share. Only the session's event loop may use them, unless a
+ * method says otherwise.
+ */
+public record SessionContext(
+        SessionId id,
+        PathMapping paths,
+        Layout layout,
+        AccessLists acl,
+        int maxRequestBytes,
+        Ticker ticker,
+        SessionEventLoop eventLoop,
+        Dispatcher dispatcher,
+        Requests requests,
+        Renewal renewal,
+        SlotPool slots,
+        Removals removals,
+        OwnedPaths owned,
+        IncarnationStripes stripes,
+        ServerWatches watches) {
+
+    /** Creates the adapter's own nodes again, ahead of the next request. The stripes then count from the start. */
+    public void restoreLayout(PendingOperation op) {
+        renewal.restoreNodes(op, () -> {});
+    }
+
+    /** Returns the same session with keys that begin at the root of the servers' tree. */
+    public SessionContext fromRoot() {
+        return new SessionContext(
+                id,
+                new PathMapping(Key.ROOT, Key.ROOT),
+                layout,
+                acl,
+                maxRequestBytes,
+                ticker,
+                eventLoop,
+                dispatcher,
+                requests,
+                renewal,
+                slots,
+                removals,
+                owned,
+                stripes,
+                watches);
+    }
+}
