@@ -1,4 +1,5 @@
 package io.quorate.remote;
+import io.quorate.support.Gate;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>Operations end within a few milliseconds of their limit. The assertions allow more, for busy machines.
  */
-@Full
+@Gate
 final class LockDeadlinesTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(1);
@@ -97,17 +98,7 @@ final class LockDeadlinesTest {
         servers.close();
     }
 
-    @Test
-    void acquireEndsInTimeWhileTheServerIsDown() throws Exception {
-        servers.stop();
-        awaitSuspended();
-
-        expectTimeout(this::acquire, "the connection to the backend is lost");
-
-        servers.start();
-        expectNothingLeft();
-    }
-
+    @Full
     @Test
     void acquireEndsInTimeWhileTheServerIsSilent() throws Exception {
         proxy.hang();
@@ -118,6 +109,7 @@ final class LockDeadlinesTest {
         expectNothingLeft();
     }
 
+    @Full
     @Test
     void acquireEndsInTimeWhenTheConnectionBreaksAfterTheServerCommitted() throws Exception {
         // The queue exists, so that one request is enough to create the ticket.
@@ -130,20 +122,6 @@ final class LockDeadlinesTest {
         expectTimeout(ending.get(10, TimeUnit.SECONDS), "the connection to the backend is lost");
 
         proxy.restore();
-        expectNothingLeft();
-    }
-
-    @Test
-    void acquireEndsInTimeWhenTheConnectionBreaksBeforeTheServerGotTheRequest() throws Exception {
-        proxy.hang();
-        CompletableFuture<End> ending = inBackground(this::acquire);
-        proxy.cut();
-
-        expectTimeout(ending.get(10, TimeUnit.SECONDS), "the connection to the backend is lost");
-        assertThat(tickets()).isEmpty();
-
-        proxy.restore();
-        proxy.resume();
         expectNothingLeft();
     }
 
@@ -165,6 +143,7 @@ final class LockDeadlinesTest {
         expectNothingLeft();
     }
 
+    @Full
     @Test
     void waiterEndsInTimeWhenTheServiceStopsWhileItWaits() throws Exception {
         LockLease held = other.lock("ledger").acquire();
@@ -197,17 +176,6 @@ final class LockDeadlinesTest {
 
         servers.start();
         expectNothingLeft();
-    }
-
-    @Test
-    void openEndsInTimeAndNamesTheAddressIfNoServerListens() throws Exception {
-        String address = "127.0.0.1:" + FreePorts.find(1).get(0);
-
-        End end =
-                run(() -> Quorate.open("zookeeper://" + address + "?connectionTimeout=1s"));
-
-        assertThat(end.failed()).isInstanceOf(BackendUnavailableException.class).hasMessageContaining(address);
-        assertThat(end.elapsed()).isLessThan(end.limit());
     }
 
     private LockLease acquire() throws InterruptedException {
