@@ -131,7 +131,7 @@ abstract class SlottedWrite extends PendingOperation {
             recount = null;
             return true;
         }
-        if (awaited != null && awaited.done) {
+        if (awaited != null && awaited.isDone()) {
             failNow(context.owned().refusal());
         } else {
             // The tickets that the session has released must not count.

@@ -17,13 +17,13 @@ import org.apache.zookeeper.Op;
 public abstract class PendingOperation {
 
     /** The position in the issue order of the session, set by the {@link Dispatcher}. */
-    public long order;
+    protected long order;
 
     /** Whether the result is known. */
-    public boolean done;
+    protected boolean done;
 
     /** Whether the request that decides the operation has been sent, so that later ones may be sent behind it. */
-    public boolean decisive;
+    protected boolean decisive;
 
     /** Whether later reads may ignore this operation, because it has not begun to take effect. */
     boolean passable;
@@ -33,6 +33,11 @@ public abstract class PendingOperation {
 
     /** Operations that wait for this one to become decisive or done, in issue order. */
     private final List<PendingOperation> waiting = new ArrayList<>();
+
+    /** Returns whether the result is known. */
+    public final boolean isDone() {
+        return done;
+    }
 
     /** Sends the next requests, or sends them again. Called while there is a connection. */
     public abstract void send();

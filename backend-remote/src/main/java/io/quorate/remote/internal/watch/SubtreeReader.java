@@ -153,7 +153,7 @@ public final class SubtreeReader {
     }
 
     private void settle() {
-        if (outstanding > 0 || owner.done || !context.dispatcher().isConnected()) {
+        if (outstanding > 0 || owner.isDone() || !context.dispatcher().isConnected()) {
             return;
         }
         if (!stale.isEmpty()) {
