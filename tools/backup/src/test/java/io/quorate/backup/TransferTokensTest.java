@@ -1,4 +1,5 @@
 package io.quorate.backup;
+import io.quorate.AuditRecord;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -221,6 +222,9 @@ final class TransferTokensTest extends TwoSites {
 
         assertThat(Duration.ofNanos(time.ticker().nanos()).toSeconds()).isEqualTo(12);
         assertThat(source.serves()).isTrue();
+        assertThat(time.await(source.client("app", "/shop").admin().auditLog()))
+                .extracting(AuditRecord::action)
+                .containsExactly("move cancel", "move begin");
     }
 
     @Test

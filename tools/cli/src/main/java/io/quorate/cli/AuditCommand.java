@@ -21,14 +21,10 @@ import picocli.CommandLine.TypeConversionException;
         name = "audit",
         description = "Shows the actions of operators, the newest first.",
         footer = {"", AuditCommand.CAUTION, "Changes of members and recoveries are in the namespace /."})
-final class AuditCommand implements Callable<Integer> {
+final class AuditCommand extends Subcommand implements Callable<Integer> {
 
     static final String CAUTION =
             "Names are stated, not proven. Each client with write access can forge or delete records.";
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
 
     @Option(
             names = "--limit",
@@ -69,7 +65,7 @@ final class AuditCommand implements Callable<Integer> {
                     .toList();
             parent.output().rows(records.stream().limit(limit).map(this::row).toList());
             if (records.size() > limit) {
-                parent.messages().println("quorate: --limit " + records.size() + " also shows the older records");
+                parent.notices().say("--limit " + records.size() + " also shows the older records");
             }
             if (!records.isEmpty() && !parent.output().isJson()) {
                 parent.messages().println(CAUTION);

@@ -21,11 +21,7 @@ import picocli.CommandLine.ParentCommand;
         name = "backup",
         description = "Writes all persistent entries of one revision into a file, while clients work.",
         footer = {"", "The file contains the secrets of configurations.", "Example: quorate backup shop.backup"})
-final class BackupCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class BackupCommand extends Subcommand implements Callable<Integer> {
 
     @Mixin
     private Dialog dialog = new Dialog();

@@ -23,22 +23,9 @@ import picocli.CommandLine.Spec;
 
 /** Shows circuit breakers, and overrides them. */
 @Command(name = "breaker", description = "Shows circuit breakers, and overrides them for all instances.")
-final class BreakerCommand implements Runnable {
+final class BreakerCommand extends Subcommand.Group {
 
     private static final String NAME = "The name of the breaker, such as payments.";
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw QuorateCommand.withoutSubcommand(spec);
-    }
 
     @Command(
             description =

@@ -51,26 +51,13 @@ import picocli.CommandLine.Spec;
             "The exit status of a change is 0 if it was published or equal, 1 if the instances refused it, 2 if its"
                     + " rollout was withdrawn, 3 if the outcome is unknown, and 125 after another failure."
         })
-final class ConfigCommand implements Runnable {
+final class ConfigCommand extends Subcommand.Group {
 
     private static final String NAME = "The name of the configuration, such as shop/orders.";
     private static final String FORMAT = "properties, yaml, json or raw. The default follows the name of the file.";
 
     /** Far more than a backend stores, so that the publisher names the real limit. */
     private static final int MAX_FILE_BYTES = 16 << 20;
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw QuorateCommand.withoutSubcommand(spec);
-    }
 
     @Command(description = "Lists all configurations, and how many instances run their newest revisions.")
     int list() throws InterruptedException {

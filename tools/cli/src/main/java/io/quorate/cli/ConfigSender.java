@@ -38,7 +38,7 @@ final class ConfigSender {
     /** The exit status if the change may have happened. */
     static final int UNKNOWN = 3;
 
-    private final QuorateCommand command;
+    private final Invocation command;
     private final String name;
     private final PublishOptions options;
     private final Optional<Rollout> plan;
@@ -46,7 +46,7 @@ final class ConfigSender {
     /** The fields of the JSON result. */
     private final Map<String, Object> result = new LinkedHashMap<>();
 
-    ConfigSender(QuorateCommand command, String name, PublishOptions options, RolloutOptions rollout) {
+    ConfigSender(Invocation command, String name, PublishOptions options, RolloutOptions rollout) {
         this.command = command;
         this.name = name;
         this.options = options;
@@ -143,7 +143,7 @@ final class ConfigSender {
     }
 
     /** Reports that a change may have happened, and returns the exit status. */
-    static int unknown(QuorateCommand command, String reason) {
+    static int unknown(Invocation command, String reason) {
         command.output().line("the outcome is unknown: " + reason, Map.of("outcome", "unknown", "reason", reason));
         return UNKNOWN;
     }

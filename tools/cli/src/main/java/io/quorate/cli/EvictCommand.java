@@ -19,11 +19,7 @@ import picocli.CommandLine.ParentCommand;
             "The client learns of it within milliseconds, and may keep working until then: only guards and fencing tokens stop its last writes.",
             "Example: quorate who backup; quorate evict backup --token 4711"
         })
-final class EvictCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class EvictCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "NAME", description = "The name of a lock, a semaphore, a leadership or a job.")
     private String name = "";

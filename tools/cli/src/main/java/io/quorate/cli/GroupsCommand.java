@@ -18,11 +18,7 @@ import picocli.CommandLine.ParentCommand;
         name = "groups",
         description =
                 "Shows groups. With a name, it shows the members of one, and the exit status is 1 if it has none.")
-final class GroupsCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class GroupsCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name of a group.")
     private @Nullable String name;
@@ -42,8 +38,7 @@ final class GroupsCommand implements Callable<Integer> {
             } else if (all.containsKey(name)) {
                 all.get(name).members().forEach(member -> rows.add(row(member)));
             } else {
-                parent.messages()
-                        .println("quorate: the group '" + Output.escaped(name) + "' has no member"
+                parent.notices().say("the group '" + name + "' has no member"
                                 + Names.hint(name, all.keySet()));
             }
             parent.output().rows(rows);

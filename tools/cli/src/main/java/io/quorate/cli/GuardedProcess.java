@@ -60,7 +60,7 @@ final class GuardedProcess {
             Optional<Process> started = start(builder, watchdog);
             if (started.isEmpty()) {
                 report("the lock is lost; the command has not started");
-                return QuorateCommand.LOST;
+                return ExitStatus.LOST;
             }
             Process process = started.get();
             update(watchdog, tree.running());
@@ -68,12 +68,12 @@ final class GuardedProcess {
             checkHeldAfter(process);
             awaitBackground(gotTerm || process.exitValue() > Signals.STATUS_BASE, signals, watchdog);
             checkHeldAfter(process);
-            return isLost ? QuorateCommand.LOST : process.exitValue();
+            return isLost ? ExitStatus.LOST : process.exitValue();
         } catch (IOException e) {
             // The outer message names the watchdog's link as the directory.
             report("cannot run " + command.get(0) + ": "
                     + Objects.requireNonNullElse(e.getCause(), e).getMessage());
-            return QuorateCommand.NOT_FOUND;
+            return ExitStatus.NOT_FOUND;
         } catch (InterruptedException | RuntimeException e) {
             // The caller releases the lease next.
             tree.scan().forEach(ProcessHandle::destroyForcibly);

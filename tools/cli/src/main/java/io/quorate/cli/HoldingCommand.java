@@ -20,15 +20,7 @@ import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** A subcommand that runs a command while it holds something. */
-abstract class HoldingCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
+abstract class HoldingCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name, such as orders/42.")
     private String name = "";
@@ -101,19 +93,19 @@ abstract class HoldingCommand implements Callable<Integer> {
                 Optional<? extends Lease> lease = hold(quorate, name, Optional.ofNullable(wait));
                 if (lease.isEmpty()) {
                     parent.notices().sayPlace();
-                    parent.messages().println("quorate: '" + Output.escaped(name) + "' is not free");
-                    return QuorateCommand.NOT_ACQUIRED;
+                    parent.notices().say("'" + name + "' is not free");
+                    return ExitStatus.NOT_ACQUIRED;
                 }
                 int status = new GuardedProcess(lease.get(), grace, ignoresBackground, parent.messages())
                         .run(command, signals);
-                if (status == QuorateCommand.LOST) {
+                if (status == ExitStatus.LOST) {
                     parent.notices().sayPlace();
                 }
                 return status;
             } catch (TimeoutExceededException e) {
                 parent.notices().sayPlace();
-                parent.messages().println("quorate: " + Output.escaped(String.valueOf(e.getMessage())));
-                return QuorateCommand.NOT_ACQUIRED;
+                parent.notices().say(String.valueOf(e.getMessage()));
+                return ExitStatus.NOT_ACQUIRED;
             } catch (InterruptedException e) {
                 if (!signals.isInterrupted()) {
                     throw e;

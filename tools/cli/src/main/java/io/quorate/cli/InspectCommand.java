@@ -12,11 +12,7 @@ import picocli.CommandLine.ParentCommand;
 
 /** Shows the inspector of any backend. */
 @Command(name = "inspect", description = "Shows the backend on a web page, until it is stopped.")
-final class InspectCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class InspectCommand extends Subcommand implements Callable<Integer> {
 
     @Option(
             names = "--port",
@@ -57,8 +53,8 @@ final class InspectCommand implements Callable<Integer> {
         try {
             return parent.open();
         } catch (BackendUnavailableException e) {
-            parent.messages().println("quorate: " + Output.escaped(String.valueOf(e.getMessage())));
-            parent.messages().println("quorate: the page shows only the members until a session opens");
+            parent.notices().say(String.valueOf(e.getMessage()));
+            parent.notices().say("the page shows only the members until a session opens");
             return parent.openLazily();
         }
     }

@@ -24,26 +24,13 @@ import picocli.CommandLine.Spec;
 
 /** Shows scheduled jobs, runs one now, and pauses and resumes it. */
 @Command(name = "job", description = "Shows scheduled jobs, runs one now, and pauses and resumes it.")
-final class JobCommand implements Runnable {
+final class JobCommand extends Subcommand.Group {
 
     private static final String NAME = "The name of the job, such as reports/hourly.";
     private static final QueueView NO_INSTANCE = new QueueView(List.of(), List.of());
 
     /** How late a run may begin. */
     private static final Duration LATE = Duration.ofSeconds(10);
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw QuorateCommand.withoutSubcommand(spec);
-    }
 
     @Command(description = "Lists all jobs.")
     int list() throws InterruptedException {

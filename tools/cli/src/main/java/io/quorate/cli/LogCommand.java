@@ -20,21 +20,12 @@ import picocli.CommandLine.Spec;
             "1:damaged",
             "125:wrong usage, or the directory cannot be opened or contains no data"
         })
-final class LogCommand implements Runnable {
+final class LogCommand extends Subcommand.Group {
 
     private static final int DAMAGED = 1;
 
     private static final String MEMBER = "The directory of one member, such as /var/lib/app/member-1.";
     private static final String MEMBERS = MEMBER + " Or its parent, for all members in it.";
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw QuorateCommand.withoutSubcommand(spec);
-    }
 
     @Command(description = "Proves that the files contain all acknowledged records, or names the damage.")
     int check(@Parameters(paramLabel = "DIRECTORY", description = MEMBERS) Path directory) {
@@ -61,7 +52,7 @@ final class LogCommand implements Runnable {
         return switch (tool.run(verb, directory)) {
             case OK -> 0;
             case DAMAGED -> DAMAGED;
-            case UNAVAILABLE -> QuorateCommand.FAILED;
+            case UNAVAILABLE -> ExitStatus.FAILED;
         };
     }
 }

@@ -22,11 +22,7 @@ import picocli.CommandLine.ParentCommand;
             "It connects like a member, so run it where one runs, with its configuration.",
             "Example: quorate member add 4 app-4.example:7400 --config quorate.properties"
         })
-final class MemberCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class MemberCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(
             index = "0",
@@ -85,9 +81,8 @@ final class MemberCommand implements Callable<Integer> {
             report(before);
             return 0;
         } catch (IllegalStateException e) {
-            parent.messages().println("quorate: " + Output.escaped(String.valueOf(e.getMessage())));
-            parent.messages().flush();
-            return QuorateCommand.FAILED;
+            parent.notices().say(String.valueOf(e.getMessage()));
+            return ExitStatus.FAILED;
         }
     }
 

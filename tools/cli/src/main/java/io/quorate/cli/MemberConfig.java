@@ -30,7 +30,7 @@ final class MemberConfig {
     }
 
     /** Names the cluster, and returns its remote control. */
-    RemoteMember connect(QuorateCommand command) throws IOException {
+    RemoteMember connect(Invocation command) throws IOException {
         MemberOptions options = load(command.environment());
         command.announce(
                 "cluster " + options.cluster() + " at " + String.join(",", new TreeMap<>(options.members()).values()));

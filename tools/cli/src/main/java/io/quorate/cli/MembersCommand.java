@@ -20,11 +20,7 @@ import picocli.CommandLine.ParentCommand;
         description =
                 "Shows the servers of the backend, which one leads, and how many transactions the others are behind it. The exit status is 1 if no write"
                         + " would succeed. Without a URI it uses the settings of a member.")
-final class MembersCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class MembersCommand extends Subcommand implements Callable<Integer> {
 
     @Mixin
     private MemberConfig config = new MemberConfig();

@@ -24,11 +24,7 @@ import picocli.CommandLine.ParentCommand;
                     + " If the command is killed, run it again or cancel the move.",
             "Example: quorate move --to postgresql://app@db.example/shop"
         })
-final class MoveCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class MoveCommand extends Subcommand implements Callable<Integer> {
 
     @Mixin
     private Dialog dialog = new Dialog();

@@ -28,11 +28,7 @@ import picocli.CommandLine.ParentCommand;
             "Stop all members first, and recover only one directory. Start the others with empty directories.",
             "Example: quorate recover /var/lib/orders/data"
         })
-final class RecoverCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class RecoverCommand extends Subcommand implements Callable<Integer> {
 
     @Mixin
     private Dialog dialog = new Dialog();
@@ -71,7 +67,7 @@ final class RecoverCommand implements Callable<Integer> {
             return transfer.run(dialog, this::recover);
         } catch (IllegalStateException e) {
             dialog.say("quorate: " + e.getMessage());
-            return QuorateCommand.FAILED;
+            return ExitStatus.FAILED;
         }
     }
 

@@ -22,11 +22,7 @@ import picocli.CommandLine.ParentCommand;
             "Tasks and due times since the backup run again. If the command is killed, run it again or cancel it.",
             "Example: quorate restore shop.backup"
         })
-final class RestoreCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class RestoreCommand extends Subcommand implements Callable<Integer> {
 
     @Mixin
     private Dialog dialog = new Dialog();

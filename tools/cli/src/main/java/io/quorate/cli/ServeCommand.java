@@ -30,11 +30,7 @@ import picocli.CommandLine.ParentCommand;
             "With the settings of a member, three of its processes are a server that survives a failure.",
             "Example: quorate serve /var/lib/quorate"
         })
-final class ServeCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class ServeCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(
             arity = "0..1",
@@ -122,7 +118,7 @@ final class ServeCommand implements Callable<Integer> {
             while (member.status().condition() != MemberStatus.Condition.FAILED) {
                 TimeUnit.SECONDS.sleep(1);
             }
-            return QuorateCommand.FAILED;
+            return ExitStatus.FAILED;
         } catch (InterruptedException e) {
             // A signal has arrived.
             return 0;

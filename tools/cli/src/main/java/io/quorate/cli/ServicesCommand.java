@@ -14,11 +14,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "services",
         description = "Shows services. With a name, it shows the instances, and the exit status is 1 if it has none.")
-final class ServicesCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class ServicesCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name of a service.")
     private @Nullable String name;

@@ -14,20 +14,7 @@ import picocli.CommandLine.Spec;
 
 /** Shows the sessions of clients, and ends one. */
 @Command(name = "session", description = "Shows the sessions of clients, and ends one.")
-final class SessionCommand implements Runnable {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw QuorateCommand.withoutSubcommand(spec);
-    }
+final class SessionCommand extends Subcommand.Group {
 
     @Command(
             description =

@@ -19,11 +19,7 @@ import picocli.CommandLine.ParentCommand;
         name = "shards",
         description =
                 "Shows services with shards. With a name, it shows which instance owns which shard. The exit status is 1 if a shard has no owner.")
-final class ShardsCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class ShardsCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name of a service with shards.")
     private @Nullable String name;

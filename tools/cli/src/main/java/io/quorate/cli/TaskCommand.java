@@ -19,23 +19,10 @@ import picocli.CommandLine.Spec;
 
 /** Shows task queues, and retries or discards the tasks that were set aside. */
 @Command(name = "task", description = "Shows task queues, and retries or discards a task that was set aside.")
-final class TaskCommand implements Runnable {
+final class TaskCommand extends Subcommand.Group {
 
     private static final String QUEUE = "The name of the task queue.";
     private static final String TASK = "A task that was set aside, as quorate task show lists it.";
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init")
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw QuorateCommand.withoutSubcommand(spec);
-    }
 
     @Command(description = "Lists the task queues. The exit status is 1 if a task was set aside.")
     int list() throws InterruptedException {

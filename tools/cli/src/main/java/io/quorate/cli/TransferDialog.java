@@ -69,7 +69,7 @@ final class TransferDialog {
     }
 
     /** Refuses an unused source before a session creates the mistyped path of its URI. */
-    static void checkSourceExists(QuorateCommand parent, BackupOptions options) throws InterruptedException {
+    static void checkSourceExists(Invocation parent, BackupOptions options) throws InterruptedException {
         if (!parent.hasZooKeeperPath()) {
             return;
         }
@@ -104,7 +104,7 @@ final class TransferDialog {
                 if (!isInterrupted) {
                     throw e;
                 }
-                return signals.isInterrupted() ? signals.exitStatus() : QuorateCommand.FAILED;
+                return signals.isInterrupted() ? signals.exitStatus() : ExitStatus.FAILED;
             }
         }
     }

@@ -1,4 +1,5 @@
 package io.quorate.cli;
+import io.quorate.recipe.RecipeContext;
 
 import io.quorate.Entry;
 import io.quorate.Key;
@@ -30,11 +31,7 @@ import picocli.CommandLine.ParentCommand;
         name = "tree",
         description =
                 "Lists the entries below a key, with their sizes. Values are not shown, because they may be secrets.")
-final class TreeCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class TreeCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(
             arity = "0..1",
@@ -53,11 +50,10 @@ final class TreeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            Session session = answer(quorate, quorate.context().session());
             Deque<Key> unread = new ArrayDeque<>(List.of(Key.of(key)));
             List<Map<String, Object>> rows = new ArrayList<>();
             while (!unread.isEmpty() && rows.size() < limit) {
-                Listing listing = answer(quorate, session.list(unread.pop(), Listing.Content.ENTRIES, Read.SYNCED));
+                Listing listing = list(quorate.context(), unread.pop());
                 for (int i = listing.entries().size() - 1; i >= 0; i--) {
                     unread.push(listing.entries().get(i).key());
                 }
@@ -74,22 +70,14 @@ final class TreeCommand implements Callable<Integer> {
             }
             parent.output().rows(rows);
             if (rows.size() == limit) {
-                parent.messages().println("quorate: there may be more entries than " + limit + "; see --limit");
+                parent.notices().say("there may be more entries than " + limit + "; see --limit");
             }
             return 0;
         }
     }
 
-    /** Waits for an answer of the backend as long as the blocking operations of a client do. */
-    private static <T> T answer(Quorate quorate, CompletableFuture<T> future) throws InterruptedException {
-        Duration limit = quorate.context().operationTimeout();
-        try {
-            return future.get(limit.toSeconds(), TimeUnit.SECONDS);
-        } catch (TimeoutException e) {
-            throw new TimeoutExceededException("listing the entries", limit, "the backend did not answer");
-        } catch (ExecutionException e) {
-            throw new CompletionException(e.getCause());
-        }
+    private static Listing list(RecipeContext context, Key parent) throws InterruptedException {
+        return context.await("listing the entries", () -> context.call(session -> session.list(parent, Listing.Content.ENTRIES, Read.SYNCED)));
     }
 
     private static Map<String, Object> row(Entry entry) {

@@ -20,11 +20,7 @@ import picocli.CommandLine.ParentCommand;
         description =
                 "Shows who holds which lock, semaphore or leadership. With a name, it also shows who waits, and the exit status is 1 if it is free.",
         footer = {"", "A client joins the queue when it asks for the lock. The token is the fencing token."})
-final class WhoCommand implements Callable<Integer> {
-
-    @ParentCommand
-    @SuppressWarnings("NullAway.Init")
-    private QuorateCommand parent;
+final class WhoCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "The name of a lock, a semaphore or a leadership.")
     private @Nullable String name;
@@ -40,8 +36,7 @@ final class WhoCommand implements Callable<Integer> {
             } else {
                 List<Queues.Queue> queues = Queues.named(quorate, name);
                 if (queues.isEmpty()) {
-                    parent.messages()
-                            .println("quorate: no client holds '" + Output.escaped(name) + "' or waits for it"
+                    parent.notices().say("no client holds '" + name + "' or waits for it"
                                     + Names.hint(name, Names.ofQueues(quorate)));
                     return 1;
                 }

@@ -36,30 +36,6 @@ final class AuditTransferTest {
     }
 
     @Test
-    void failedMoveIsRecordedAsCancelled() throws Exception {
-        String source = backends.create(Kind.EMBEDDED);
-        String target = backends.create(Kind.EMBEDDED);
-        run(0, "--uri", source, "config", "publish", "limits", "cart=1");
-        BackupOptions failing = BackupOptions.builder()
-                .clientsStopped(true)
-                .progress(progress -> {
-                    if (progress.step() == Progress.Step.RESTORING) {
-                        throw new IllegalStateException("on purpose");
-                    }
-                })
-                .build();
-
-        try (Quorate client = Quorate.builder().openLazily(source)) {
-            assertThatThrownBy(() -> Backups.of(client.admin()).move(target, failing))
-                    .hasMessageContaining("on purpose");
-        }
-
-        assertThat(records(source))
-                .extracting(AuditRecord::action)
-                .containsExactly("move cancel", "move begin", "config publish");
-    }
-
-    @Test
     void recordsKeepTheirTimesInARestoreAndAMove(@TempDir Path directory) throws Exception {
         String first = backends.create(Kind.EMBEDDED);
         String second = backends.create(Kind.POSTGRESQL);

@@ -74,14 +74,7 @@ final class AuditedEntrancesTest {
 
     @BeforeEach
     void start() throws Exception {
-        Path key = Files.writeString(directory.resolve("key"), "5a".repeat(32));
-        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            settings = Files.writeString(
-                    directory.resolve("member.properties"),
-                    "cluster=audit\nmember=1\ndirectory=data\nbootstrap=true\nkey.file=key\nmember.1=127.0.0.1:"
-                            + free.getLocalPort());
-        }
+        settings = TestBackends.memberSettings(directory);
         open();
         shop.configPublisher("limits").publish(ConfigUpdate.create().set("cart", "1"));
         shop.watchConfig("limits", Limits.class).await(LIMIT);
@@ -132,7 +125,7 @@ final class AuditedEntrancesTest {
 
         // AuditTransferTest and BackupTest check the records of these.
         covered.addAll(List.of("restore", "move"));
-        assertThat(commands(QuorateCommand.commandLine(Quorate.Builder::open))
+        assertThat(Commands.names()
                         .filter(name -> !name.matches(OTHER_COMMANDS)))
                 .containsExactlyInAnyOrderElementsOf(covered);
     }
@@ -212,12 +205,6 @@ final class AuditedEntrancesTest {
                 .map(Method::getName);
     }
 
-    private static Stream<String> commands(CommandLine line) {
-        return line.getSubcommands().isEmpty()
-                ? Stream.of(line.getCommandSpec().qualifiedName().substring("quorate ".length()))
-                : line.getSubcommands().values().stream().flatMap(AuditedEntrancesTest::commands);
-    }
-
     private static SessionId sessionOf(Quorate client) throws InterruptedException {
         client.lock("other").acquire();
         return client.context().session().join().id();
@@ -267,13 +254,9 @@ final class AuditedEntrancesTest {
         if (!name.matches("member|recover")) {
             all.add("--uri=embedded:");
         }
-        StringWriter printed = new StringWriter();
-        int status = QuorateCommand.commandLine((builder, uri) -> builder.open(member.backend()), Map.of())
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(printed))
-                .execute(all.toArray(String[]::new));
-        assertThat(status).as("%s: %s", all, printed).isZero();
-        return printed.toString();
+        Commands.Result result = Commands.run((builder, uri) -> builder.open(member.backend()), all.toArray());
+        assertThat(result.status()).as("%s: %s", all, result).isZero();
+        return result.printed();
     }
 
     private String rows(Inspector page, String section) throws Exception {

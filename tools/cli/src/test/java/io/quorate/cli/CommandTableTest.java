@@ -1,6 +1,7 @@
 package io.quorate.cli;
+import io.quorate.cli.Commands.Result;
 
-import static io.quorate.cli.QuorateCommand.FAILED;
+import static io.quorate.cli.ExitStatus.FAILED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -129,7 +130,6 @@ final class CommandTableTest {
             "log salvage",
             "generate-completion");
 
-    private record Result(int status, String out, String err) {}
 
     @AutoClose
     private final TestBackends backends = new TestBackends();
@@ -140,7 +140,7 @@ final class CommandTableTest {
     private final EmbeddedEnsemble ensemble =
             backends.closeLater(EmbeddedEnsemble.inMemory(1).start());
     private Backend backend = ensemble.backend();
-    private QuorateCommand.Opener opener = (builder, ignored) -> builder.open(backend);
+    private Invocation.Opener opener = (builder, ignored) -> builder.open(backend);
     private String uri = "embedded:";
 
     @BeforeEach
@@ -164,13 +164,7 @@ final class CommandTableTest {
     }
 
     private Result run(String line) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int status = QuorateCommand.commandLine(opener, Map.of())
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(line.split(" ", -1));
-        return new Result(status, out.toString(), err.toString());
+        return Commands.run(opener, (Object[]) line.split(" ", -1));
     }
 
     private Result run(int status, String line) {
@@ -202,11 +196,10 @@ final class CommandTableTest {
     void everyCommandHasARow() {
         List<String> rows = Stream.of(CHANGES.stream().map(Change::line).toList(), READS.keySet(), WATCHES, OTHERS)
                 .flatMap(Collection::stream)
-                .map(line -> "quorate " + line + " ")
+                .map(line -> line + " ")
                 .toList();
 
-        assertThat(WrongDatabaseTest.leaves(QuorateCommand.commandLine(opener))
-                        .map(line -> line.getCommandSpec().qualifiedName() + " "))
+        assertThat(Commands.names().map(name -> name + " "))
                 .filteredOn(name -> rows.stream().noneMatch(row -> row.startsWith(name)))
                 .isEmpty();
     }
@@ -316,6 +309,16 @@ final class CommandTableTest {
                                     "interrupted; the (change may have happened|command has not started).*: quorate .* --namespace /orders");
                     assertThat(shop.state()).isEqualTo(before);
                 }));
+    }
+
+    @Full
+    @Test
+    void ctrlCWithdrawsARollout() throws Exception {
+        useServer(TestBackends.Kind.EMBEDDED);
+        backends.closeLater(new OperatedShop(backend, "/orders"));
+
+        assertThat(StalledCommand.interrupt(in("/orders", "config publish limits a=9 --rollout 1"), "stalled", 2))
+                .contains("withdrew the rollout: the command was interrupted");
     }
 
     @Full
@@ -471,20 +474,7 @@ final class CommandTableTest {
     @Full
     @Test
     void memberCommandForgivesMistakes() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
-        Path key = Files.writeString(Files.createTempFile(directory, "key", ""), "5a".repeat(32));
-        Path file = Files.write(
-                directory.resolve("member.properties"),
-                List.of(
-                        "cluster=shop",
-                        "member=1",
-                        "member.1=127.0.0.1:" + port,
-                        "directory=data",
-                        "bootstrap=true",
-                        "key.file=" + key));
+        Path file = TestBackends.memberSettings(directory);
         EnsembleMember member =
                 backends.closeLater(EnsembleMember.of(MemberOptions.load(file)).start());
         assertThat(member.awaitServing(Duration.ofMinutes(1))).isTrue();
@@ -498,7 +488,7 @@ final class CommandTableTest {
         assertThat(run(FAILED, in("/orders", "member remove 2" + config)).err()).contains("ignores --uri");
         run(FAILED, "member remove 3" + config);
         Result removed = run(0, "member remove 2" + config);
-        run(FAILED, "member remove 2" + config);
+        assertThat(run(FAILED, "member remove 2" + config).err()).contains("there is no member 2");
         undo(removed);
         assertThat(member.describe().members()).hasSize(2);
         assertThat(StalledCommand.interrupt("member add 3 127.0.0.1:7401" + config, "waiting until", 130))

@@ -45,6 +45,9 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(120)
 final class ConfigCommandTest {
 
+    private static final int REFUSED = 1;
+    private static final int WITHDRAWN = 2;
+
     record Shop(int limit, List<String> admins, Optional<Secret> password) {}
 
     @TempDir
@@ -54,7 +57,7 @@ final class ConfigCommandTest {
     private final Quorate client = Quorate.builder().ownerName("shop-1").open(ensemble.backend());
     private final ConfigPublisher shop = client.configPublisher("shop");
 
-    private volatile QuorateCommand.Opener opener = (options, uri) -> options.open(ensemble.backend());
+    private volatile Invocation.Opener opener = (options, uri) -> options.open(ensemble.backend());
     private String out = "";
     private String err = "";
 
@@ -67,17 +70,11 @@ final class ConfigCommandTest {
     }
 
     private int config(Object... arguments) {
-        StringWriter printed = new StringWriter();
-        StringWriter complained = new StringWriter();
-        int status = QuorateCommand.commandLine((options, uri) -> opener.open(options, uri))
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(complained))
-                .execute(Stream.concat(Stream.of("--uri", "embedded:", "config"), Stream.of(arguments))
-                        .map(String::valueOf)
-                        .toArray(String[]::new));
-        out = printed.toString();
-        err = complained.toString();
-        return status;
+        Stream<Object> all = Stream.concat(Stream.of("--uri", "embedded:", "config"), Stream.of(arguments));
+        Commands.Result result = Commands.run((options, uri) -> opener.open(options, uri), all.toArray());
+        out = result.out();
+        err = result.err();
+        return result.status();
     }
 
     private void expect(int status, Object... arguments) {
@@ -116,7 +113,7 @@ final class ConfigCommandTest {
         expect(0, "apply", "shop", file, "--json");
         assertThat(json().get("outcome").asString()).isEqualTo("unchanged");
         assertThat(shop.history()).hasSize(2);
-        expect(QuorateCommand.FAILED, "publish", "shop", "--file", file);
+        expect(ExitStatus.FAILED, "publish", "shop", "--file", file);
     }
 
     @Test
@@ -132,7 +129,7 @@ final class ConfigCommandTest {
         expect(0, "export", "shop", exported);
         assertThat(exported).hasSameBinaryContentAs(file);
         assertThat(Files.getPosixFilePermissions(exported)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        expect(QuorateCommand.FAILED, "export", "shop", exported, "--format", "json");
+        expect(ExitStatus.FAILED, "export", "shop", exported, "--format", "json");
         assertThat(exported).hasSameBinaryContentAs(file);
         expect(0, "export", "shop", exported, "--revision", 1);
         assertThat(exported).hasSameBinaryContentAs(directory.resolve("shop.yaml"));
@@ -160,7 +157,7 @@ final class ConfigCommandTest {
         ConfigWatcher<Shop> watcher = startInstance();
         Path file = file("shop.yaml", "limit: 2\nadmins: [ann, 'bob, jr']\n");
 
-        expect(ConfigSender.REFUSED, "apply", "shop", file);
+        expect(REFUSED, "apply", "shop", file);
         assertThat(err).contains("--flatten");
         expect(0, "apply", "shop", file, "--flatten");
 
@@ -171,7 +168,7 @@ final class ConfigCommandTest {
     void emptyFileNeedsForce() throws Exception {
         shop.publish(ConfigUpdate.create().set("limit", "1"));
         for (Path file : List.of(file("a.properties", "# a\n"), file("a.yaml", "# a\n---\n"), file("a.json", ""))) {
-            expect(QuorateCommand.FAILED, "apply", "shop", file);
+            expect(ExitStatus.FAILED, "apply", "shop", file);
             assertThat(err).contains("sets nothing");
         }
 
@@ -223,18 +220,18 @@ final class ConfigCommandTest {
     @Test
     void ambiguousCommandPublishesNothing() throws Exception {
         expect(
-                QuorateCommand.FAILED,
+                ExitStatus.FAILED,
                 "apply",
                 "shop",
                 file("dev.properties", "limit=1\n#---\nspring.config.activate.on-profile=dev\nlimit=2\n"));
         assertThat(err).contains("sections for profiles");
-        expect(QuorateCommand.FAILED, "apply", "shop", file("shop.conf", "limit=1\n"));
+        expect(ExitStatus.FAILED, "apply", "shop", file("shop.conf", "limit=1\n"));
         assertThat(err).contains("--format");
         for (String more : List.of("limit=2", "--remove=limit", "--bake=1m", "--rollout=some")) {
-            expect(QuorateCommand.FAILED, "publish", "shop", "limit=1", more);
+            expect(ExitStatus.FAILED, "publish", "shop", "limit=1", more);
         }
-        expect(QuorateCommand.FAILED, "publish", "shop", "limit=1", "--rollout=1", "--force");
-        expect(QuorateCommand.FAILED, "publish", "shop");
+        expect(ExitStatus.FAILED, "publish", "shop", "limit=1", "--rollout=1", "--force");
+        expect(ExitStatus.FAILED, "publish", "shop");
 
         assertThat(shop.current().revision()).isZero();
     }
@@ -243,10 +240,10 @@ final class ConfigCommandTest {
     void removalThatRemovesNothingFails() throws InterruptedException {
         expect(0, "publish", "shop", "limit=6", "pool/maxSize=500");
 
-        expect(QuorateCommand.FAILED, "publish", "shop", "--remove", "pool.max-size");
+        expect(ExitStatus.FAILED, "publish", "shop", "--remove", "pool.max-size");
         assertThat(err).contains("if you mean 'pool/maxSize'");
         expect(0, "publish", "shop", "--remove", "pool.maxSize");
-        expect(QuorateCommand.FAILED, "publish", "shop", "--remove", "pool.maxSize", "--dry-run");
+        expect(ExitStatus.FAILED, "publish", "shop", "--remove", "pool.maxSize", "--dry-run");
 
         assertThat(shop.current().entries().keys()).containsExactly("limit");
     }
@@ -259,7 +256,7 @@ final class ConfigCommandTest {
         assertThat(out).endsWith("limit=7" + System.lineSeparator());
         expect(1, "diff", "shop", 1);
         assertThat(out).containsPattern("colour +removed +red").containsPattern("limit +changed +6 +7");
-        expect(QuorateCommand.FAILED, "publish", "shop", "limit=8", "--on", 1);
+        expect(ExitStatus.FAILED, "publish", "shop", "limit=8", "--on", 1);
         expect(0, "rollback", "shop", 1, "--keep-history", 2);
         assertThat(out).contains("revision 3: 1 key changed, 1 added");
         expect(0, "get", "shop", "colour");
@@ -270,7 +267,7 @@ final class ConfigCommandTest {
         assertThat(json().findValuesAsString("reason")).containsExactly("Roll back to revision 1", "sale");
         expect(1, "get", "shop", "size");
         for (String command : List.of("get", "status")) {
-            expect(QuorateCommand.FAILED, command, "ship");
+            expect(ExitStatus.FAILED, command, "ship");
             assertThat(err).contains("never published");
         }
     }
@@ -281,7 +278,7 @@ final class ConfigCommandTest {
         expect(0, "list");
         assertThat(out).containsPattern("shop +1 +none +1 +1 +0");
 
-        expect(QuorateCommand.FAILED, "delete", "shop");
+        expect(ExitStatus.FAILED, "delete", "shop");
         assertThat(err).contains("shop-1");
         expect(0, "delete", "shop", "--force");
 
@@ -299,7 +296,7 @@ final class ConfigCommandTest {
                     .build());
         }
 
-        expect(QuorateCommand.FAILED, "delete", "shop");
+        expect(ExitStatus.FAILED, "delete", "shop");
         assertThat(err).contains("add --force");
         expect(0, "delete", "shop", "--force");
     }
@@ -308,7 +305,7 @@ final class ConfigCommandTest {
     void runningInstancesCheckAChange() throws Exception {
         startInstance();
 
-        expect(ConfigSender.REFUSED, "publish", "shop", "limti=2", "--check-timeout=1m");
+        expect(REFUSED, "publish", "shop", "limti=2", "--check-timeout=1m");
         assertThat(err).contains("shop-1: limti: unknown key; there are limit");
         expect(0, "publish", "shop", "tax=2", "--for-later-release", "tax");
         assertThat(err).contains("ignores [tax]");
@@ -337,7 +334,7 @@ final class ConfigCommandTest {
         ConfigWatcher.builder("shop", codec).start(client);
         until(() -> config("status", "shop") == 0 && out.contains("shop-1"));
 
-        expect(ConfigSender.REFUSED, "publish", "shop", "port=2", "--rollout", "1");
+        expect(REFUSED, "publish", "shop", "port=2", "--rollout", "1");
         expect(0, "publish", "shop", "port=2");
         assertThat(err).contains("only a restart is certain to apply port");
 
@@ -371,7 +368,7 @@ final class ConfigCommandTest {
     void rolloutIsPublishedOrWithdrawn() throws Exception {
         startInstance();
 
-        expect(ConfigSender.WITHDRAWN, "publish", "shop", "limit=13", "--rollout=1", "--bake=1h", "--json");
+        expect(WITHDRAWN, "publish", "shop", "limit=13", "--rollout=1", "--bake=1h", "--json");
         assertThat(json().get("reason").asString()).isEqualTo("shop-1 is unhealthy: bad luck");
         assertThat(err).contains("withdrawn; 1 of 1 instances run revision 1");
 

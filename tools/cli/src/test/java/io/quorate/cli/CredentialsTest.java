@@ -1,6 +1,6 @@
 package io.quorate.cli;
 
-import static io.quorate.cli.QuorateCommand.FAILED;
+import static io.quorate.cli.ExitStatus.FAILED;
 import static io.quorate.cli.TestBackends.run;
 import static io.quorate.cli.TestBackends.runWith;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -136,7 +136,7 @@ final class GuardedProcessTest {
 
     @Test
     void unknownCommandIsReported() throws Exception {
-        assertThat(run("no-such-command")).isEqualTo(QuorateCommand.NOT_FOUND);
+        assertThat(run("no-such-command")).isEqualTo(ExitStatus.NOT_FOUND);
         assertThat(messages.toString()).contains("no-such-command");
     }
 
@@ -144,7 +144,7 @@ final class GuardedProcessTest {
     void commandIsStoppedWhileTheLeaseIsStillProven() throws Exception {
         String script = "trap 'echo stopped >$1/end; exit 0' TERM; echo >$1/ready; while :; do sleep 0.02; done";
 
-        assertThat(runUntilReady(script, Duration.ofSeconds(4))).isEqualTo(QuorateCommand.LOST);
+        assertThat(runUntilReady(script, Duration.ofSeconds(4))).isEqualTo(ExitStatus.LOST);
 
         assertThat(directory.resolve("end")).hasContent("stopped");
         assertThat(messages.toString()).contains("will be lost in 4000 ms");
@@ -161,7 +161,7 @@ final class GuardedProcessTest {
         });
         ending.start();
 
-        assertThat(runUntilReady(script, Duration.ofSeconds(4))).isEqualTo(QuorateCommand.LOST);
+        assertThat(runUntilReady(script, Duration.ofSeconds(4))).isEqualTo(ExitStatus.LOST);
 
         ending.join();
         assertThat(noted("child")).isEmpty();
@@ -171,7 +171,7 @@ final class GuardedProcessTest {
     void commandIsKilledAtOnceIfTheLeaseIsLost() throws Exception {
         String script = "trap '' TERM; echo $$ >$1/child; echo >$1/ready; while :; do sleep 0.02; done";
 
-        assertThat(runUntilReady(script, Duration.ZERO)).isEqualTo(QuorateCommand.LOST);
+        assertThat(runUntilReady(script, Duration.ZERO)).isEqualTo(ExitStatus.LOST);
 
         assertThat(noted("child")).isEmpty();
         assertThat(messages.toString()).contains("the lock is lost");
@@ -199,7 +199,7 @@ final class GuardedProcessTest {
     }
 
     private void assertCommandDoesNotStart() throws InterruptedException {
-        assertThat(run("touch", directory.resolve("ran").toString())).isEqualTo(QuorateCommand.LOST);
+        assertThat(run("touch", directory.resolve("ran").toString())).isEqualTo(ExitStatus.LOST);
         assertThat(directory.resolve("ran")).doesNotExist();
         assertThat(messages.toString()).contains("the command has not started");
     }
@@ -210,7 +210,7 @@ final class GuardedProcessTest {
         lease.afterReading = () -> freezeWhileChildRuns(directory.toString());
 
         assertThat(run("sh", "-c", "sleep 20 && echo >$0/end", directory.toString()))
-                .isEqualTo(QuorateCommand.LOST);
+                .isEqualTo(ExitStatus.LOST);
 
         assertThat(directory.resolve("end")).doesNotExist();
     }
@@ -226,7 +226,7 @@ final class GuardedProcessTest {
         };
 
         assertThat(run("sh", "-c", "until [ -e $0/go ]; do sleep 0.02; done", directory.toString()))
-                .isEqualTo(QuorateCommand.LOST);
+                .isEqualTo(ExitStatus.LOST);
     }
 
     @Test
@@ -269,7 +269,7 @@ final class GuardedProcessTest {
     void orphanIsKilledIfTheLeaseIsLost() throws Exception {
         String script = "(setsid sleep 600 & echo $! >$1/child); echo >$1/ready; sleep 600";
 
-        assertThat(runUntilReady(script, Duration.ZERO)).isEqualTo(QuorateCommand.LOST);
+        assertThat(runUntilReady(script, Duration.ZERO)).isEqualTo(ExitStatus.LOST);
 
         assertThat(noted("child")).isEmpty();
     }

@@ -91,19 +91,7 @@ final class InterruptedCommandsTest {
     }
 
     static Process start(Path temporary, Object... arguments) throws IOException {
-        // A build in the background ignores INT, and its child processes would inherit that.
-        List<String> command = new ArrayList<>(List.of(
-                "env",
-                "--default-signal=INT",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Djava.io.tmpdir=" + temporary,
-                "-cp",
-                System.getProperty("java.class.path"),
-                QuorateCommand.class.getName()));
-        Stream.of(arguments).map(String::valueOf).forEach(command::add);
-        return new ProcessBuilder(command).redirectErrorStream(true).start();
+        return Commands.start("-Djava.io.tmpdir=" + temporary, QuorateCommand.class, arguments);
     }
 
     /** Kills the command at a random time after it has begun its work. It may finish before. */
@@ -189,7 +177,7 @@ final class InterruptedCommandsTest {
 
         Process process = start(disk, arguments);
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(printed).isEqualTo(QuorateCommand.FAILED);
+        assertThat(process.waitFor()).as(printed).isEqualTo(ExitStatus.FAILED);
         assertThat(printed).containsIgnoringCase("space");
 
         Files.delete(ballast);

@@ -1,4 +1,5 @@
 package io.quorate.cli;
+import io.quorate.support.Gate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -33,28 +34,25 @@ final class LogCommandTest {
     private String output = "";
 
     private int run(String... args) {
-        StringWriter text = new StringWriter();
-        int status = QuorateCommand.commandLine(Quorate.Builder::open)
-                .setOut(new PrintWriter(text))
-                .setErr(new PrintWriter(text))
-                .execute(Stream.concat(Stream.of("log"), Stream.of(args)).toArray(String[]::new));
-        output = text.toString();
-        return status;
+        Commands.Result result = Commands.run(Quorate.Builder::open, Stream.concat(Stream.of("log"), Stream.of(args)).toArray());
+        output = result.printed();
+        return result.status();
     }
 
     @Test
     void usageNamesTheVerbsAndExitStates() {
         for (String[] wrong : new String[][] {{"check"}, {"repair", "x"}, {"check", "x", "y"}, {}}) {
-            assertThat(run(wrong)).as(output).isEqualTo(QuorateCommand.FAILED);
+            assertThat(run(wrong)).as(output).isEqualTo(ExitStatus.FAILED);
             assertThat(output).contains("--help");
         }
         assertThat(output).contains("check", "dump", "salvage", "Exit status");
-        assertThat(run("check", parent.resolve("absent").toString())).isEqualTo(QuorateCommand.FAILED);
+        assertThat(run("check", parent.resolve("absent").toString())).isEqualTo(ExitStatus.FAILED);
         assertThat(output).contains("absent does not exist");
-        assertThat(run("check", parent.toString(), "--json")).isEqualTo(QuorateCommand.FAILED);
+        assertThat(run("check", parent.toString(), "--json")).isEqualTo(ExitStatus.FAILED);
         assertThat(output).contains("leave out --json");
     }
 
+    @Gate
     @Test
     void directoryOfAnotherProcessIsRefused() throws Exception {
         try (EmbeddedEnsemble running = EmbeddedEnsemble.durable(parent, 1).start()) {
@@ -63,10 +61,11 @@ final class LogCommandTest {
 
             assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .contains("is in use by process " + ProcessHandle.current().pid());
-            assertThat(process.waitFor()).isEqualTo(QuorateCommand.FAILED);
+            assertThat(process.waitFor()).isEqualTo(ExitStatus.FAILED);
         }
     }
 
+    @Gate
     @Test
     @EnabledOnOs(OS.LINUX)
     void unreadableDirectoryIsRefused() throws Exception {
@@ -80,13 +79,12 @@ final class LogCommandTest {
 
         assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .contains("may not read " + closed);
-        assertThat(process.waitFor()).isEqualTo(QuorateCommand.FAILED);
+        assertThat(process.waitFor()).isEqualTo(ExitStatus.FAILED);
     }
 
     private static Process startCheck(Path directory, String... launcher) throws IOException {
         List<String> command = new ArrayList<>(List.of(launcher));
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+        command.addAll(Commands.java());
         command.addAll(List.of(QuorateCommand.class.getName(), "log", "check", directory.toString()));
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }

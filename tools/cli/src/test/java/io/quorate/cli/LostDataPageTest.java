@@ -107,7 +107,7 @@ final class LostDataPageTest {
 
         places.put("/var/lib/orders", directory.resolve("1"));
         assertThat(runNext()).contains("revision", "lastWrite");
-        assertThat(run(commands.element(), "no\n", QuorateCommand.FAILED)).contains("are lost", "nothing was changed");
+        assertThat(run(commands.element(), "no\n", ExitStatus.FAILED)).contains("are lost", "nothing was changed");
         assertThat(runNext()).contains("members [2] with empty directories");
         long alone = tokenAt(start(1, addresses));
         places.put("/var/lib/orders", directory.resolve("2"));
@@ -145,9 +145,9 @@ final class LostDataPageTest {
         try (Quorate application = Quorate.open(uri)) {
             application.atomicLong("sold").addAndGet(1);
             assertThat(runNext()).contains("/atomic-longs");
-            assertThat(run(commands.element(), "yes\nyes\n", QuorateCommand.FAILED))
+            assertThat(run(commands.element(), "yes\nyes\n", ExitStatus.FAILED))
                     .contains("--allow live-target");
-            assertThat(run(commands.element(), "live-target\n", QuorateCommand.FAILED))
+            assertThat(run(commands.element(), "live-target\n", ExitStatus.FAILED))
                     .contains("give --yes");
             assertThat(run(commands.remove(), "live-target\nyes\n", 0))
                     .contains("of the target and their parents are deleted");

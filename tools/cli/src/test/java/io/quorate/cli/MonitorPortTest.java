@@ -26,17 +26,7 @@ final class MonitorPortTest {
     private final MonitorPort port;
 
     MonitorPortTest(@TempDir Path directory) throws IOException {
-        Path key = Files.writeString(Files.createTempFile(directory, "key", ""), "0123456789abcdef".repeat(4));
-        Path settings = Files.writeString(directory.resolve("member.properties"), """
-                cluster=shop
-                member=1
-                member.1=127.0.0.1:%d
-                directory=data
-                bootstrap=true
-                key.file=%s
-                """.formatted(
-                        FreePorts.find(1).get(0), key.getFileName()));
-        this.member = EnsembleMember.of(MemberOptions.load(settings));
+        this.member = EnsembleMember.of(MemberOptions.load(TestBackends.memberSettings(directory)));
         this.port = MonitorPort.open("127.0.0.1:0", member);
     }
 

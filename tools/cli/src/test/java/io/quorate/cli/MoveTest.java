@@ -110,38 +110,6 @@ final class MoveTest {
     }
 
     @Test
-    void dataMovesBackOnlyWithReplace(@TempDir Path directory) throws Exception {
-        String first = BACKENDS.create(Kind.EMBEDDED);
-        String second = BACKENDS.create(Kind.EMBEDDED);
-        run(0, "config", "publish", "prices", "discount=5", "--uri", first);
-        run(0, "move", "--uri", first, "--to", second);
-        run(0, "config", "publish", "prices", "discount=6", "--uri", second);
-        long token = TestBackends.token(second);
-
-        assertThat(run(QuorateCommand.FAILED, "move", "--uri", first, "--to", BACKENDS.create(Kind.EMBEDDED)))
-                .contains("has already moved");
-        assertThat(run(QuorateCommand.FAILED, "move", "--uri", second, "--to", "embedded:"))
-                .contains("only in memory");
-        assertThat(run(
-                        QuorateCommand.FAILED,
-                        "move",
-                        "--uri",
-                        second,
-                        "--to",
-                        second + "/part",
-                        "--yes",
-                        "--allow=other-namespace"))
-                .contains("lies within");
-        assertThat(run(QuorateCommand.FAILED, "move", "--uri", second, "--to", first, "--yes"))
-                .contains("not empty");
-        run(0, "move", "--uri", second, "--to", first, "--replace", "--yes", "--save-in", directory);
-
-        assertThat(run(0, "config", "get", "prices", "discount", "--uri", first))
-                .contains("6");
-        assertThat(TestBackends.token(first)).isGreaterThan(token);
-    }
-
-    @Test
     void transactionIsFencedAfterAMoveToPostgres(@TempDir Path directory) throws Exception {
         String source = BACKENDS.create(Kind.EMBEDDED);
         run(0, "config", "publish", "prices", "discount=5", "--uri", source);

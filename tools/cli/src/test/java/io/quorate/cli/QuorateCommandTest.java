@@ -1,4 +1,5 @@
 package io.quorate.cli;
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -59,7 +60,7 @@ final class QuorateCommandTest {
     @SuppressWarnings("NullAway.Init")
     private Quorate client;
 
-    private QuorateCommand.Opener opener = (options, uri) -> options.open(ensemble.backend());
+    private Invocation.Opener opener = (options, uri) -> options.open(ensemble.backend());
 
     private String out = "";
     private String err = "";
@@ -77,54 +78,14 @@ final class QuorateCommandTest {
     }
 
     private int run(String... args) {
-        StringWriter printed = new StringWriter();
-        StringWriter complained = new StringWriter();
-        CommandLine line = QuorateCommand.commandLine(opener)
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(complained));
-        int status = line.execute(args);
-        out = printed.toString();
-        err = complained.toString();
-        return status;
+        Commands.Result result = Commands.run(opener, (Object[]) args);
+        out = result.out();
+        err = result.err();
+        return result.status();
     }
 
     private int runHere(String... args) {
-        String[] all = new String[args.length + 2];
-        all[0] = "--uri";
-        all[1] = "embedded:";
-        System.arraycopy(args, 0, all, 2, args.length);
-        return run(all);
-    }
-
-    @Test
-    void memberIsAddedToARunningEnsembleAndRemoved() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
-        Path key = Files.writeString(directory.resolve("key"), "5a".repeat(32));
-        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
-        Path config = Files.write(
-                directory.resolve("member.properties"),
-                List.of(
-                        "cluster=command",
-                        "member=1",
-                        "member.1=127.0.0.1:" + port,
-                        "directory=data",
-                        "bootstrap=true",
-                        "key.file=key"));
-        try (EnsembleMember member =
-                EnsembleMember.of(MemberOptions.load(config)).start()) {
-            assertThat(member.awaitServing(WAIT_LIMIT)).isTrue();
-            assertThat(run("member", "observe", "2", "127.0.0.1:7400", "--config", config.toString()))
-                    .isZero();
-            assertThat(member.describe().members()).hasSize(2);
-            assertThat(run("member", "remove", "2", "--config", config.toString()))
-                    .isZero();
-            assertThat(run("member", "remove", "2", "--config", config.toString()))
-                    .isEqualTo(QuorateCommand.FAILED);
-            assertThat(err).contains("there is no member 2");
-        }
+        return run(Stream.concat(Stream.of("--uri", "embedded:"), Stream.of(args)).toArray(String[]::new));
     }
 
     @Test
@@ -132,7 +93,7 @@ final class QuorateCommandTest {
         for (String name : List.of("a//b/", "-a//", "@pom.xml", "x".repeat(300))) {
             try (LockLease lease = client.lock(name).acquire();
                     LockLease permit = client.semaphore(name).acquire()) {
-                assertThat(runHere("lock", "--wait", "0", "--", name, "true")).isEqualTo(QuorateCommand.NOT_ACQUIRED);
+                assertThat(runHere("lock", "--wait", "0", "--", name, "true")).isEqualTo(ExitStatus.NOT_ACQUIRED);
                 assertThat(runHere("who", "--", name)).isZero();
                 assertThat(runHere("who")).isZero();
                 assertThat(out)
@@ -144,9 +105,9 @@ final class QuorateCommandTest {
     @Test
     void commandRunsUnderTheLock() throws Exception {
         try (LockLease lease = client.lock("backup").acquire()) {
-            assertThat(runHere("lock", "backup", "--wait", "2s", "--", "false")).isEqualTo(QuorateCommand.NOT_ACQUIRED);
+            assertThat(runHere("lock", "backup", "--wait", "1s", "--", "false")).isEqualTo(ExitStatus.NOT_ACQUIRED);
             assertThat(err).contains("others hold it");
-            assertThat(runHere("lock", "backup", "--wait", "0", "--", "false")).isEqualTo(QuorateCommand.NOT_ACQUIRED);
+            assertThat(runHere("lock", "backup", "--wait", "0", "--", "false")).isEqualTo(ExitStatus.NOT_ACQUIRED);
             assertThat(lease.isHeld()).isTrue();
         }
         assertThat(runHere("lock", "backup", "--wait", "0", "--", "sh", "-c", "exit 3"))
@@ -167,7 +128,7 @@ final class QuorateCommandTest {
                         .join())
                 .isTrue();
 
-        assertThat(status.get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(QuorateCommand.LOST);
+        assertThat(status.get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(ExitStatus.LOST);
         assertThat(err).contains("the lock is lost");
     }
 
@@ -188,7 +149,7 @@ final class QuorateCommandTest {
     @Test
     void optionAfterTheCommandIsNotTakenInSilence() {
         for (String option : List.of("--json", "--help", "--wait=1s")) {
-            assertThat(runHere("lock", "x", "true", option)).isEqualTo(QuorateCommand.FAILED);
+            assertThat(runHere("lock", "x", "true", option)).isEqualTo(ExitStatus.FAILED);
             assertThat(err).contains(option, "write -- before");
         }
         assertThat(runHere("lock", "x", "test", "a")).isZero();
@@ -196,21 +157,21 @@ final class QuorateCommandTest {
 
     @Test
     void wrongUseIsExplained() {
-        assertThat(run("who")).isEqualTo(QuorateCommand.FAILED);
+        assertThat(run("who")).isEqualTo(ExitStatus.FAILED);
         assertThat(err).contains("QUORATE_CLI_URI");
-        assertThat(runHere("lock", "backup", "pg_dump", "--file=x")).isEqualTo(QuorateCommand.FAILED);
+        assertThat(runHere("lock", "backup", "pg_dump", "--file=x")).isEqualTo(ExitStatus.FAILED);
         assertThat(err).contains("--file", "write -- before");
-        assertThat(runHere("lock", "backup", "--wiat", "3s", "--", "true")).isEqualTo(QuorateCommand.FAILED);
+        assertThat(runHere("lock", "backup", "--wiat", "3s", "--", "true")).isEqualTo(ExitStatus.FAILED);
         assertThat(err).contains("--wiat").doesNotContain("write -- before");
-        assertThat(runHere("lokc", "backup", "--", "true")).isEqualTo(QuorateCommand.FAILED);
+        assertThat(runHere("lokc", "backup", "--", "true")).isEqualTo(ExitStatus.FAILED);
         assertThat(err).contains("Did you mean", "quorate lock");
-        assertThat(runHere("lock", "backup", "--wait", "soon", "--", "true")).isEqualTo(QuorateCommand.FAILED);
+        assertThat(runHere("lock", "backup", "--wait", "soon", "--", "true")).isEqualTo(ExitStatus.FAILED);
         assertThat(err).contains("is not a duration; write 500ms");
-        assertThat(runHere("lock", "backup", "--grace", "20s", "--", "true")).isEqualTo(QuorateCommand.FAILED);
+        assertThat(runHere("lock", "backup", "--grace", "20s", "--", "true")).isEqualTo(ExitStatus.FAILED);
         assertThat(err).contains("at most 7500 ms");
         assertThat(run("lock", "--help")).isZero();
         assertThat(out).contains("QUORATE_TOKEN", "124 if the lock was not free in time");
-        assertThat(runHere()).isEqualTo(QuorateCommand.FAILED);
+        assertThat(runHere()).isEqualTo(ExitStatus.FAILED);
         assertThat(err).contains("who", "name one of these subcommands");
     }
 
@@ -236,7 +197,7 @@ final class QuorateCommandTest {
         assertThat(runHere("evict", "orders/42", "--token", String.valueOf(lease.token())))
                 .isZero();
         assertThat(waiting.join().token()).isGreaterThan(lease.token());
-        assertThat(runHere("evict", "orders/42", "--token", "1")).isEqualTo(QuorateCommand.FAILED);
+        assertThat(runHere("evict", "orders/42", "--token", "1")).isEqualTo(ExitStatus.FAILED);
         assertThat(err).contains("no client has token 1");
     }
 
@@ -248,7 +209,7 @@ final class QuorateCommandTest {
             return quorate;
         };
 
-        assertThat(runHere("who", "backup")).isEqualTo(QuorateCommand.FAILED);
+        assertThat(runHere("who", "backup")).isEqualTo(ExitStatus.FAILED);
 
         assertThat(err).contains("quorate: the survey").contains("the backend did not answer");
     }
@@ -261,7 +222,7 @@ final class QuorateCommandTest {
             return quorate;
         };
 
-        assertThat(runHere("tree")).isEqualTo(QuorateCommand.FAILED);
+        assertThat(runHere("tree")).isEqualTo(ExitStatus.FAILED);
 
         assertThat(err.strip())
                 .isEqualTo("quorate: using embedded:, namespace /\nquorate: this client is closed; open another");
@@ -313,7 +274,7 @@ final class QuorateCommandTest {
             assertThat(Instant.parse(shown.get("next").asString())).isAfter(Instant.now());
             assertThat(shown.at("/runs/0/outcome").asString()).isEqualTo("succeeded");
         }
-        assertThat(runHere("job", "run", "reports/dayly")).isEqualTo(QuorateCommand.FAILED);
+        assertThat(runHere("job", "run", "reports/dayly")).isEqualTo(ExitStatus.FAILED);
         assertThat(err).contains("no instance has ever started a job 'reports/dayly'");
     }
 
@@ -337,9 +298,9 @@ final class QuorateCommandTest {
         assertThat(runHere("breaker", "clear", "payments")).isZero();
         await().atMost(WAIT_LIMIT).until(() -> breaker.tryAcquirePermission().isPresent());
         assertThat(runHere("breaker", "override", "payments", "ajar", "--reason", "x"))
-                .isEqualTo(QuorateCommand.FAILED);
+                .isEqualTo(ExitStatus.FAILED);
         assertThat(err).contains("write forced-open");
-        assertThat(runHere("breaker", "show", "payment")).isEqualTo(QuorateCommand.FAILED);
+        assertThat(runHere("breaker", "show", "payment")).isEqualTo(ExitStatus.FAILED);
     }
 
     @Test

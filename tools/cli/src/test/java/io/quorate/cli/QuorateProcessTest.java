@@ -1,4 +1,5 @@
 package io.quorate.cli;
+import io.quorate.support.Full;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -73,9 +74,7 @@ final class QuorateProcessTest {
         builder.environment()
                 .put(
                         "QUORATE",
-                        Path.of(System.getProperty("java.home"), "bin", "java")
-                                + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "
-                                + System.getProperty("java.class.path") + " " + QuorateCommand.class.getName());
+                        String.join(" ", Commands.java()) + " " + QuorateCommand.class.getName());
         builder.environment().put("QUORATE_CLI_URI", uri());
         return builder.start();
     }
@@ -102,7 +101,7 @@ final class QuorateProcessTest {
         Process holder = script(
                 "exec setsid $QUORATE lock reload -- "
                         + "sh -c 'trap \"echo >$0/HUP\" HUP; trap \"echo >$0/INT\" INT; trap \"exit 5\" TERM; echo >$0/ready; while :; do sleep 0.02; done' $1");
-        await().atMost(WAIT_LIMIT).until(() -> Files.exists(directory.resolve("ready")));
+        awaitFile("ready");
         try (Quorate quorate = Quorate.open(uri())) {
             Process waiter = script("exec $QUORATE lock reload -- true");
             await().atMost(WAIT_LIMIT)
@@ -119,7 +118,7 @@ final class QuorateProcessTest {
                     new ProcessBuilder("sh", "-c", "kill -s " + signal + " " + holder.pid())
                             .start()
                             .waitFor();
-                    await().atMost(WAIT_LIMIT).until(() -> Files.exists(directory.resolve(signal)));
+                    awaitFile(signal);
                     assertThat(holder.isAlive()).isTrue();
                 }
             }
@@ -150,10 +149,19 @@ final class QuorateProcessTest {
         }
     }
 
+    @Test
+    void commandDiesIfQuorateIsKilled() throws Exception {
+        commandDiesAfter("KILL");
+    }
+
+    @Full
+    @Test
+    void commandDiesIfQuorateIsFrozen() throws Exception {
+        commandDiesAfter("STOP");
+    }
+
     /** The signal goes to the process group of quorate, which the child of the command has left. */
-    @ParameterizedTest
-    @ValueSource(strings = {"KILL", "STOP"})
-    void commandDiesIfQuorateIsKilledOrFrozen(String signal) throws Exception {
+    private void commandDiesAfter(String signal) throws Exception {
         Process holder = script("exec setsid $QUORATE lock " + signal + " --session-timeout 10s --grace 1s -- "
                 + "sh -c 'setsid sleep 600 & echo $! >$0/child; echo >$0/ready; wait' $1");
         try {
@@ -172,6 +180,7 @@ final class QuorateProcessTest {
     }
 
     /** The program {@code script} provides the terminal, and {@code env} undoes what a background job ignores. */
+    @Full
     @Test
     void commandGetsEachSignalOnceUnderATerminal() throws Exception {
         assumeTrue(script("script -qec true /dev/null </dev/null").waitFor() == 0, "script of util-linux is missing");
@@ -205,7 +214,7 @@ final class QuorateProcessTest {
     void argumentThatTheLocaleCannotDecodeIsRefused() throws Exception {
         Process process = script("LC_ALL=C $QUORATE lock locale -- touch \"$1/$(printf '\\303\\244')\" 2>$1/error");
 
-        assertThat(process.waitFor()).isEqualTo(QuorateCommand.FAILED);
+        assertThat(process.waitFor()).isEqualTo(ExitStatus.FAILED);
         assertThat(directory.resolve("error")).content().contains("LC_ALL=C.UTF-8");
     }
 
@@ -231,7 +240,8 @@ final class QuorateProcessTest {
     void actionOfAnOperatorIsLogged() throws Exception {
         HttpClient http = HttpClient.newHttpClient();
         Path log = directory.resolve("log");
-        for (String command : List.of("inspect --port 0", "serve $1/data --port 0 --inspector-port 0")) {
+        Path settings = TestBackends.memberSettings(directory);
+        for (String command : List.of("inspect --port 0", "serve --config " + settings + " --port 0 --inspector-port 0")) {
             Process server = script("exec $QUORATE " + command + " --actions --config-values >$1/log 2>&1");
             await().atMost(WAIT_LIMIT)
                     .until(() -> Files.exists(log) && Files.readString(log).matches("(?s).*#token=\\S+\\s.*"));
@@ -240,8 +250,7 @@ final class QuorateProcessTest {
 
             HttpRequest rows = HttpRequest.newBuilder(page.resolve("api/rows?section=CONFIG"))
                     .build();
-            assertThat(http.send(rows, HttpResponse.BodyHandlers.ofString()).body())
-                    .contains("\"configValues\":true");
+            await().atMost(WAIT_LIMIT).until(() -> http.send(rows, HttpResponse.BodyHandlers.ofString()).body().contains("\"configValues\":true"));
             HttpResponse<String> answer = http.send(
                     HttpRequest.newBuilder(page.resolve("api/act"))
                             .header("X-Quorate-Token", token)
@@ -286,6 +295,7 @@ final class QuorateProcessTest {
         }
     }
 
+    @Full
     @Test
     void threeServersWithTheSameSettingsSurviveAFailure() throws Exception {
         assumeTrue(OS.LINUX.isCurrentOs(), "needs several loopback addresses");

@@ -1,4 +1,5 @@
 package io.quorate.cli;
+import io.quorate.cli.Commands.Result;
 
 import static io.quorate.cli.HostileShop.NAME;
 import static io.quorate.cli.HostileShop.TEXT;
@@ -108,7 +109,6 @@ final class RawCharactersTest {
 
     private static final JsonMapper JSON = JsonMapper.shared();
 
-    private record Result(int status, String out, String err) {}
 
     @AutoClose
     private final TestBackends backends = new TestBackends();
@@ -129,8 +129,7 @@ final class RawCharactersTest {
 
     @Test
     void everyCommandHasARow() {
-        assertThat(WrongDatabaseTest.leaves(QuorateCommand.commandLine((builder, ignored) -> builder.open(backend)))
-                        .map(line -> line.getCommandSpec().qualifiedName().replace("quorate", "\\d+") + "( .*)?"))
+        assertThat(Commands.names().map(name -> "\\d+ " + name + "( .*)?"))
                 .filteredOn(pattern -> ROWS.stream().noneMatch(row -> row.matches(pattern)))
                 .isEmpty();
     }
@@ -262,21 +261,15 @@ final class RawCharactersTest {
     }
 
     private Result run(String line) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
         // Without a locale, Java accepts only ASCII in the name of a file.
-        String[] arguments = Stream.of((line.contains("--config") ? line : "--uri " + uri + " " + line).split(" ", -1))
+        Object[] arguments = Stream.of((line.contains("--config") ? line : "--uri " + uri + " " + line).split(" ", -1))
                 .map(word -> shop.ids
                         .getOrDefault(word, word)
                         .replace("NAME", NAME)
                         .replace("TEXT", TEXT)
                         .replace("FILE", "DIR/\u001b[2J\u007f\nforged")
                         .replace("DIR", directory.toString()))
-                .toArray(String[]::new);
-        int status = QuorateCommand.commandLine((builder, ignored) -> builder.open(backend), Map.of())
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(arguments);
-        return new Result(status, out.toString(), err.toString());
+                .toArray();
+        return Commands.run((builder, ignored) -> builder.open(backend), arguments);
     }
 }

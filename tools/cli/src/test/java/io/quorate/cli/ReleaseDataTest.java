@@ -178,27 +178,4 @@ final class ReleaseDataTest {
             }
         }
     }
-
-    /** The backup would miss the offset of that namespace, so its tokens could fall after a restore or a move. */
-    @Test
-    void backupRefusesANewerGenerationBelowIt() throws Exception {
-        try (Quorate client = Quorate.open("embedded:")) {
-            Key key = Key.of("/tenant/~generation");
-            Path file = directory.resolve("shop.backup");
-            client.commit(Commit.builder()
-                    .create(key, Bytes.utf8("quorate generation 2\n"))
-                    .build());
-            assertThatThrownBy(() -> Backups.of(client.admin()).backup(file))
-                    .isInstanceOf(TransferRefusedException.class)
-                    .hasMessageContainingAll(key.toString(), "newer release");
-
-            client.commit(Commit.builder()
-                    .update(key, Bytes.utf8("a value of the user"))
-                    .build());
-            assertThat(Backups.of(client.admin())
-                            .backup(file, ReleaseFiles.backupOptions().build())
-                            .entries())
-                    .isEqualTo(2);
-        }
-    }
 }

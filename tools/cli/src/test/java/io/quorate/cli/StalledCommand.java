@@ -47,19 +47,7 @@ final class StalledCommand {
 
     /** Sends SIGINT when the command has printed a text, and expects an exit status. */
     static String interrupt(String command, String text, int status) throws Exception {
-        // A build in the background ignores SIGINT, and its children inherit that.
-        List<String> words = new ArrayList<>(List.of(
-                "env",
-                "--default-signal=INT",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
-                "-cp",
-                System.getProperty("java.class.path"),
-                StalledCommand.class.getName()));
-        words.addAll(List.of(command.split(" ", -1)));
-        Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+        Process process = Commands.start("-Dorg.slf4j.simpleLogger.defaultLogLevel=off", StalledCommand.class, (Object[]) command.split(" ", -1));
         try (BufferedReader output = process.inputReader()) {
             String before =
                     output.lines().takeWhile(line -> !line.contains(text)).collect(Collectors.joining("\n"));

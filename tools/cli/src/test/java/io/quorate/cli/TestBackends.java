@@ -1,4 +1,7 @@
 package io.quorate.cli;
+import io.quorate.support.FreePorts;
+import java.nio.file.Path;
+import java.nio.file.Files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,13 +69,22 @@ final class TestBackends {
 
     /** Runs the command as {@link #run} does, with the variables for credentials. */
     static String runWith(Map<String, String> environment, int status, Object... arguments) {
-        StringWriter printed = new StringWriter();
-        int actual = QuorateCommand.commandLine(Quorate.Builder::open, environment)
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(printed))
-                .execute(Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
-        assertThat(actual).as("%s", printed).isEqualTo(status);
-        return printed.toString();
+        Commands.Result result = Commands.runWith(environment, Quorate.Builder::open, arguments);
+        assertThat(result.status()).as("%s", result).isEqualTo(status);
+        return result.printed();
+    }
+
+    /** Writes the settings of the only member of a new cluster, and returns their file. */
+    static Path memberSettings(Path directory) throws IOException {
+        Path key = Files.writeString(Files.createTempFile(directory, "key", ""), "5a".repeat(32));
+        return Files.writeString(directory.resolve("member.properties"), """
+                cluster=shop
+                member=1
+                member.1=127.0.0.1:%d
+                directory=data
+                bootstrap=true
+                key.file=%s
+                """.formatted(FreePorts.find(1).get(0), key));
     }
 
     static long token(Quorate client) throws InterruptedException {

@@ -296,26 +296,6 @@ final class TransferMistakesTest {
 
     @Full
     @Test
-    void cancellationWithAnotherTargetIsRefused() throws Exception {
-        try (TransferScene scene = scene(Transfer.MOVE, Kind.EMBEDDED)) {
-            String cancel = scene.command().replace(scene.target, BACKENDS.create(Kind.EMBEDDED)) + " --cancel";
-            List<Result> cancellations = new ArrayList<>();
-
-            Result move = run(scene.command(), line -> {
-                if (line.startsWith("wrote") && cancellations.isEmpty()) {
-                    cancellations.add(run(cancel));
-                }
-                return false;
-            });
-
-            assertThat(cancellations.get(0).printed())
-                    .contains("the target of this move is " + scene.target.replaceFirst("//.*@", "//"));
-            scene.assertDone(move);
-        }
-    }
-
-    @Full
-    @Test
     void pathOfAUriAndNamespaceAreOnePlace() throws Exception {
         try (TransferScene scene = scene(Transfer.MOVE, Kind.EMBEDDED)) {
             String byPath = scene.source + "/" + scene.namespace;
@@ -375,13 +355,6 @@ final class TransferMistakesTest {
         }
     }
 
-    @Test
-    void printedCommandIsQuotedAndHasNoPassword() {
-        assertThat(TransferDialog.line(List.of("postgresql://db/shop?passwordFile=/run/db")))
-                .contains("=/run/db");
-        assertThat(TransferDialog.line(List.of("my file", "--to=postgresql://app:s@cret@db/shop?password=secret&a=b")))
-                .isEqualTo("quorate 'my file' '--to=postgresql://app:PASSWORD@db/shop?password=PASSWORD&a=b'");
-    }
 
     @Test
     void locationOfAMoveHasNoCredentials() throws Exception {

@@ -161,7 +161,7 @@ final class TransferScene implements AutoCloseable {
     void isRefused(String command, String... reasons) throws IOException {
         Map<Path, Long> before = files();
         Result result = run(command);
-        assertThat(result.status()).as("%s%n%s", command, result.printed()).isEqualTo(QuorateCommand.FAILED);
+        assertThat(result.status()).as("%s%n%s", command, result.printed()).isEqualTo(ExitStatus.FAILED);
         assertThat(result.printed()).contains(reasons);
         assertThat(files()).isEqualTo(before);
         assertThat(leases).allMatch(LockLease::isHeld);

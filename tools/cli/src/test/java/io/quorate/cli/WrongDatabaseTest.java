@@ -1,4 +1,5 @@
 package io.quorate.cli;
+import io.quorate.Quorate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -54,34 +55,25 @@ final class WrongDatabaseTest {
     private static final PostgresServer SERVER = PostgresServer.start();
 
     static Stream<String> commands() {
-        return leaves(commandLine())
-                .map(line -> line.getCommandSpec().qualifiedName().substring("quorate ".length()))
+        return Commands.names()
                 .filter(name -> !EXEMPT.contains(name));
     }
 
-    static Stream<CommandLine> leaves(CommandLine line) {
-        return line.getSubcommands().isEmpty()
-                ? Stream.of(line)
-                : line.getSubcommands().values().stream().flatMap(WrongDatabaseTest::leaves);
-    }
-
-    private static CommandLine commandLine() {
-        return QuorateCommand.commandLine((builder, uri) -> {
-            try {
-                builder.open(uri).close();
-            } catch (BackendUnavailableException e) {
-                // Also ends "inspect", which would print the message and wait for the backend.
-                throw new IllegalArgumentException(e.getMessage());
-            }
-            throw new IllegalArgumentException("a session was opened");
-        });
+    private static Quorate refuse(Quorate.Builder builder, String uri) throws InterruptedException {
+        try {
+            builder.open(uri).close();
+        } catch (BackendUnavailableException e) {
+            // Also ends "inspect", which would print the message and wait for the backend.
+            throw new IllegalArgumentException(e.getMessage());
+        }
+        throw new IllegalArgumentException("a session was opened");
     }
 
     @ParameterizedTest
     @MethodSource("commands")
     void commandCreatesNoSchemaAndSaysSo(String name, @TempDir Path directory) {
         List<String> arguments = new ArrayList<>(List.of("--uri", SERVER.uri()));
-        CommandLine command = commandLine();
+        CommandLine command = QuorateCommand.commandLine(Quorate.Builder::open);
         for (String word : name.split(" ", -1)) {
             arguments.add(word);
             command = command.getSubcommands().getOrDefault(word, command);
@@ -98,15 +90,10 @@ final class WrongDatabaseTest {
                                     ? option.longestName() + "=1"
                                     : "1"));
         }
-        StringWriter printed = new StringWriter();
+        Commands.Result result = Commands.run(WrongDatabaseTest::refuse, arguments.toArray());
 
-        int status = commandLine()
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(printed))
-                .execute(arguments.toArray(String[]::new));
-
-        assertThat(printed.toString()).contains("the database shop has no tables of Quorate");
-        assertThat(status).isNotZero();
+        assertThat(result.printed()).contains("the database shop has no tables of Quorate");
+        assertThat(result.status()).isNotZero();
         assertThat(SERVER.query("select to_regnamespace('quorate')")).isEqualTo("null");
     }
 }
