@@ -669,6 +669,13 @@
                   <exclude>@io.quorate.Incubating</exclude>
                   <exclude>@io.quorate.ForAuthors</exclude>
                   <exclude>io.quorate.cli</exclude>
+                  <exclude>io.quorate.cli.config</exclude>
+                  <exclude>io.quorate.cli.connect</exclude>
+                  <exclude>io.quorate.cli.output</exclude>
+                  <exclude>io.quorate.cli.process</exclude>
+                  <exclude>io.quorate.cli.recipes</exclude>
+                  <exclude>io.quorate.cli.server</exclude>
+                  <exclude>io.quorate.cli.transfer</exclude>
                   <exclude>io.quorate.client</exclude>
                   <exclude>io.quorate.internal</exclude>
                   <exclude>io.quorate.backup.internal</exclude>

@@ -1,22 +1,18 @@
 package io.quorate.remote;
 
+import io.quorate.ForAuthors;
 import io.quorate.remote.internal.session.ClientProperties;
 import io.quorate.remote.internal.session.CuratorSettings;
 import io.quorate.remote.internal.session.ServerAddresses;
 import io.quorate.remote.internal.session.ServerStatus;
 import io.quorate.remote.internal.session.Servers;
 import io.quorate.remote.internal.session.SessionConnector;
-import io.quorate.ForAuthors;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
-import io.quorate.spi.BackendView.Member;
-import io.quorate.spi.BackendView.Role;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,7 +36,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Thread-safe.
  */
 public final class ZooKeeperBackend implements Backend {
-
 
     private final ZooKeeperOptions config;
     private final Capabilities capabilities;
@@ -83,7 +78,8 @@ public final class ZooKeeperBackend implements Backend {
     public CompletableFuture<Session> open(SessionOptions options) {
         capabilities.check(options);
         requireOpen();
-        SessionConnector opening = new SessionConnector(config.forClient(), capabilities, options, servers, sessions::remove);
+        SessionConnector opening =
+                new SessionConnector(config.forClient(), capabilities, options, servers, sessions::remove);
         sessions.add(opening);
         CompletableFuture<Session> session = opening.start();
         if (closed) {

@@ -1,10 +1,5 @@
 package io.quorate.remote;
 
-import io.quorate.remote.internal.session.ClientOptions;
-import io.quorate.remote.internal.request.Libraries;
-import io.quorate.remote.internal.session.ServerAddresses;
-import org.apache.curator.framework.AuthInfo;
-
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Joiner;
@@ -12,6 +7,9 @@ import com.google.common.net.HostAndPort;
 import io.quorate.Bytes;
 import io.quorate.ForAuthors;
 import io.quorate.Key;
+import io.quorate.remote.internal.request.Libraries;
+import io.quorate.remote.internal.session.ClientOptions;
+import io.quorate.remote.internal.session.ServerAddresses;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.BackendText;
@@ -21,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.apache.curator.framework.AuthInfo;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;

@@ -1,6 +1,5 @@
 package io.quorate.remote;
 
-import io.quorate.remote.internal.request.Callbacks;
 import static io.quorate.remote.ZooKeeperSessionTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Key;
 import io.quorate.SessionExpiredException;
+import io.quorate.remote.internal.request.Callbacks;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;

@@ -1,7 +1,5 @@
 package io.quorate.remote;
 
-import io.quorate.remote.internal.session.Connection;
-import io.quorate.remote.internal.session.CuratorSettings;
 import static io.quorate.remote.ZooKeeperSessionTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.AccessDeniedException;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.remote.internal.session.Connection;
+import io.quorate.remote.internal.session.CuratorSettings;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -90,7 +90,8 @@ final class ClientPropertiesTest {
     @Test
     void bufferLimitRaisesRepliesAndLowersValues() {
         System.setProperty("jute.maxbuffer", "0x20000000");
-        assertThat(Connection.clientConfig(new CuratorSettings(OPTIONS.forClient())).getInt("jute.maxbuffer", 0))
+        assertThat(Connection.clientConfig(new CuratorSettings(OPTIONS.forClient()))
+                        .getInt("jute.maxbuffer", 0))
                 .isEqualTo(0x20000000);
 
         System.setProperty("jute.maxbuffer", "300000");
@@ -104,7 +105,8 @@ final class ClientPropertiesTest {
         ZKClientConfig shared = new ZKClientConfig();
         Connection.clientConfig(new CuratorSettings(OPTIONS.toBuilder()
                 .curator(() -> CuratorFrameworkFactory.builder().zkClientConfig(shared))
-                .build().forClient()));
+                .build()
+                .forClient()));
 
         assertThat(shared.getProperty("jute.maxbuffer")).isNull();
     }
@@ -169,7 +171,9 @@ final class ClientPropertiesTest {
         @Override
         public List<Duration> get() {
             CuratorSettings settings = new CuratorSettings(ZooKeeperOptions.builder("unused")
-                    .curator(CuratorFrameworkFactory::builder).build().forClient());
+                    .curator(CuratorFrameworkFactory::builder)
+                    .build()
+                    .forClient());
             return List.of(settings.sessionTimeout(SessionOptions.builder("x").build()), settings.connectionTimeout());
         }
     }

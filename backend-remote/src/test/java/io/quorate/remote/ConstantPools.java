@@ -1,9 +1,8 @@
 package io.quorate.remote;
 
-import java.io.File;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -24,7 +23,9 @@ final class ConstantPools {
 
     private ConstantPools() {}
 
-    /** Returns the classes, the members as {@code owner.name:descriptor}, and the lambdas, by the name of each class. */
+    /**
+     * Returns the classes, the members as {@code owner.name:descriptor}, and the lambdas, by the name of each class.
+     */
     static Map<String, List<String>> symbols() throws IOException {
         ToolProvider javap = ToolProvider.findFirst("javap").orElseThrow();
         Map<String, List<String>> symbols = new TreeMap<>();
@@ -35,7 +36,10 @@ final class ConstantPools {
                 PrintWriter out = new PrintWriter(text);
                 assertThat(javap.run(out, out, "-v", file.toString())).isZero();
                 symbols.put(
-                        CLASSES.relativize(file).toString().replace(".class", "").replace(File.separatorChar, '.'),
+                        CLASSES.relativize(file)
+                                .toString()
+                                .replace(".class", "")
+                                .replace(File.separatorChar, '.'),
                         SYMBOL.matcher(text.toString())
                                 .results()
                                 .map(match -> match.group(1).replace("\"", ""))

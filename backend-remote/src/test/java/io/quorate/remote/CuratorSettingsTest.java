@@ -1,6 +1,5 @@
 package io.quorate.remote;
 
-import io.quorate.remote.internal.session.CuratorSettings;
 import static io.quorate.remote.ZooKeeperSessionTest.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Map.entry;
@@ -13,6 +12,7 @@ import io.quorate.AccessDeniedException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
+import io.quorate.remote.internal.session.CuratorSettings;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Session;
@@ -315,7 +315,9 @@ final class CuratorSettingsTest {
         }
         assertThat(new CuratorSettings(options(builder).build().forClient()).connectionTimeout())
                 .hasSeconds(12);
-        assertThat(new CuratorSettings(options(builder).connectionTimeout(own).build().forClient()).connectionTimeout())
+        assertThat(new CuratorSettings(
+                                options(builder).connectionTimeout(own).build().forClient())
+                        .connectionTimeout())
                 .isEqualTo(own);
     }
 

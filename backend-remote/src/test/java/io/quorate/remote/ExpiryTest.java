@@ -1,34 +1,20 @@
 package io.quorate.remote;
 
-import io.quorate.leader.Leadership;
-import io.quorate.leader.LeaderLatch;
-import java.util.function.BooleanSupplier;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.Bytes;
-import io.quorate.Commit;
-import io.quorate.CommitFailedException;
-import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
-import io.quorate.lease.FencingGate;
-import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.leader.LeaderLatch;
+import io.quorate.leader.Leadership;
 import io.quorate.lease.LockLease;
-import io.quorate.lock.DistributedLock;
 import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.framework.recipes.locks.InterProcessMutex;
-import org.apache.curator.framework.state.ConnectionState;
-import org.apache.curator.retry.RetryOneTime;
+import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -99,7 +85,8 @@ final class ExpiryTest {
         CompletableFuture<Long> grantedAt = grant.thenApply(lease -> System.nanoTime());
         try (Sampler sampler = new Sampler(isHeld)) {
             proxy.hang();
-            assertThat(sampler.overlap(grantedAt.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS))).isNegative();
+            assertThat(sampler.overlap(grantedAt.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS)))
+                    .isNegative();
         }
         proxy.resume();
     }

@@ -1,10 +1,8 @@
 package io.quorate.remote;
-import io.quorate.support.Gate;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
@@ -17,8 +15,8 @@ import io.quorate.remote.testing.Frame;
 import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.SessionState;
-import io.quorate.support.FreePorts;
 import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

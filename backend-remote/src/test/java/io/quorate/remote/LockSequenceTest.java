@@ -1,11 +1,11 @@
 package io.quorate.remote;
 
-import io.quorate.remote.internal.request.Tickets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
+import io.quorate.remote.internal.request.Tickets;
 import io.quorate.remote.testing.ZooKeeperServers;
 import java.time.Duration;
 import java.util.ArrayList;

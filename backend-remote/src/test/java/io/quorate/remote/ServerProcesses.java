@@ -1,9 +1,9 @@
 package io.quorate.remote;
 
-import io.quorate.remote.internal.session.ServerStatus;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.HostAndPort;
+import io.quorate.remote.internal.session.ServerStatus;
 import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.spi.BackendView.Role;
 import io.quorate.spi.testing.TcpProxy;

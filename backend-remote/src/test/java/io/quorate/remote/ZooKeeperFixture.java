@@ -1,7 +1,5 @@
 package io.quorate.remote;
 
-import java.util.Optional;
-
 import io.quorate.Key;
 import io.quorate.remote.testing.Frame;
 import io.quorate.remote.testing.Operation;
@@ -22,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -189,7 +188,8 @@ public class ZooKeeperFixture extends RealTimeFixture {
     }
 
     private Link link(Session session) {
-        return findLink(session).orElseThrow(() -> new IllegalArgumentException("not of this fixture: " + session.id()));
+        return findLink(session)
+                .orElseThrow(() -> new IllegalArgumentException("not of this fixture: " + session.id()));
     }
 
     private Optional<Link> findLink(Session session) {

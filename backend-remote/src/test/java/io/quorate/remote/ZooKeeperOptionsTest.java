@@ -29,7 +29,8 @@ class ZooKeeperOptionsTest {
                 .doesNotContain("hunter2")
                 .contains("zookeeper.ssl.keyStore.password")
                 .contains("user=me");
-        assertThat(config.forClient().logins().get(0).getAuth()).isEqualTo("me:hunter2".getBytes(StandardCharsets.UTF_8));
+        assertThat(config.forClient().logins().get(0).getAuth())
+                .isEqualTo("me:hunter2".getBytes(StandardCharsets.UTF_8));
     }
 
     @Test

@@ -1,24 +1,17 @@
 package io.quorate.remote;
 
-import io.quorate.QuorateException;
-import io.quorate.spi.WatchListener;
-import io.quorate.remote.testing.ZooKeeperServers;
-import org.junit.jupiter.api.AutoClose;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
-import io.quorate.CommitFailedException;
 import io.quorate.Entry;
-import io.quorate.Guard;
 import io.quorate.Key;
-import io.quorate.Op;
+import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
-import io.quorate.SessionExpiredException;
 import io.quorate.TooLargeException;
+import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -29,11 +22,8 @@ import io.quorate.spi.Snapshot;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
+import io.quorate.spi.WatchListener;
 import io.quorate.support.Gate;
-import java.io.File;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,11 +33,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.zookeeper.client.ZKClientConfig;
-import org.apache.zookeeper.server.ServerCnxnFactory;
-import org.apache.zookeeper.server.ZooKeeperServer;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,7 +49,6 @@ class ZooKeeperSessionTest {
 
     @AutoClose
     private static ZooKeeperServers server;
-
 
     private ZooKeeperBackend backend;
     private Session session;
@@ -137,7 +124,8 @@ class ZooKeeperSessionTest {
         assertThat(snapshot.revision()).isGreaterThanOrEqualTo(revision);
         assertThat(await(session.snapshot(Key.of("missing"))).entries()).isEmpty();
         assertThat(await(session.snapshot(Key.ROOT)).entries()).hasSize(208);
-        assertThat(await(session.list(Key.ROOT, Listing.Content.KEYS, Read.LATEST)).keys())
+        assertThat(await(session.list(Key.ROOT, Listing.Content.KEYS, Read.LATEST))
+                        .keys())
                 .containsExactly(Key.of("config"));
     }
 

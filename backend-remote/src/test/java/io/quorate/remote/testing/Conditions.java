@@ -1,8 +1,6 @@
 package io.quorate.remote.testing;
 
 import java.time.Duration;
-import java.util.concurrent.Callable;
-import org.apache.zookeeper.KeeperException.ConnectionLossException;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 

@@ -1,17 +1,13 @@
 package io.quorate.remote.testing;
-import static io.quorate.remote.testing.MeasuredClients.openQuorate;
-import java.time.Duration;
-import io.quorate.leader.LeaderLatch;
-import io.quorate.Quorate;
 
 import static io.quorate.remote.testing.Conditions.await;
+import static io.quorate.remote.testing.MeasuredClients.openQuorate;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
+import io.quorate.leader.LeaderLatch;
 import io.quorate.support.Gate;
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Counts the round trips of each step of a leader latch. */
@@ -57,7 +53,9 @@ class LeaderRoundTripsTest {
     }
 
     private static void assertRoundTrips(Counts counts, int expected) {
-        assertThat(counts.roundTripsWithoutReadingOwnEntries()).as(counts.toString()).isEqualTo(expected);
+        assertThat(counts.roundTripsWithoutReadingOwnEntries())
+                .as(counts.toString())
+                .isEqualTo(expected);
     }
 
     private static void awaitCandidates(ZooKeeperServers servers, int count) {

@@ -1,14 +1,10 @@
 package io.quorate.remote.testing;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.remote.testing.LockRoundTrips.Figures;
 import io.quorate.remote.testing.LockRoundTrips.Step;
-import java.util.Arrays;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**

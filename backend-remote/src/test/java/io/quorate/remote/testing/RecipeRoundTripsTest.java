@@ -1,7 +1,6 @@
 package io.quorate.remote.testing;
 
 import static io.quorate.remote.testing.Conditions.await;
-import static io.quorate.remote.testing.MeasuredClients.openCurator;
 import static io.quorate.remote.testing.MeasuredClients.openQuorate;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,28 +12,16 @@ import io.quorate.lock.DistributedSemaphore;
 import io.quorate.support.Gate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.recipes.locks.InterProcessMultiLock;
-import org.apache.curator.framework.recipes.locks.InterProcessMutex;
-import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
-import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Counts the frames for acquisitions and hand-overs of the recipes.
- */
+/** Counts the frames for acquisitions and hand-overs of the recipes. */
 @Gate
 class RecipeRoundTripsTest {
 
@@ -120,7 +107,6 @@ class RecipeRoundTripsTest {
          */
         private final int ownWatches;
 
-
         HandedOver(String queue, int ownWatches) {
             this.queue = queue;
             this.ownWatches = ownWatches;
@@ -178,8 +164,8 @@ class RecipeRoundTripsTest {
     }
 
     /**
-     * Ten readers wait behind four writers, and three of the writers release. The readers watch the last writer,
-     * and neither receive nor send anything before it leaves.
+     * Ten readers wait behind four writers, and three of the writers release. The readers watch the last writer, and
+     * neither receive nor send anything before it leaves.
      */
     @Test
     void readersBehindSeveralWritersAreNotWokenBeforeTheLastOfThemLeaves() throws Exception {

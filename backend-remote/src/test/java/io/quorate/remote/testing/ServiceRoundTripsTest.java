@@ -11,7 +11,6 @@ import io.quorate.discovery.ServiceRegistration;
 import io.quorate.recipe.RecipeState;
 import io.quorate.support.Gate;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

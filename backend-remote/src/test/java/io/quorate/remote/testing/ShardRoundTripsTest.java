@@ -8,7 +8,6 @@ import io.quorate.Quorate;
 import io.quorate.shard.ShardOwner;
 import io.quorate.support.Gate;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 

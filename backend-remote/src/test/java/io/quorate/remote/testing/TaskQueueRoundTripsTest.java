@@ -12,7 +12,6 @@ import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
 import io.quorate.support.Gate;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;

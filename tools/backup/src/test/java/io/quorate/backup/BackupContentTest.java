@@ -243,7 +243,9 @@ final class BackupContentTest extends TwoSites {
         isRefused(this::restore, "unknown scheme");
         isRefused(this::move, "unknown scheme");
 
-        assertThat(target.entries("/shop")).extracting(entry -> entry.key().name()).containsOnly("shop", "data", "key");
+        assertThat(target.entries("/shop"))
+                .extracting(entry -> entry.key().name())
+                .containsOnly("shop", "data", "key");
         assertThat(source.entry("/shop/~generation")).isEmpty();
     }
 
@@ -351,13 +353,13 @@ final class BackupContentTest extends TwoSites {
         target.put(KEY, "former");
 
         assertThatThrownBy(() -> restore(afterClaim(() -> Files.write(file(), other))))
-.hasMessageContaining("changed during the restore");
+                .hasMessageContaining("changed during the restore");
         assertThat(target.serves()).isTrue();
         assertThat(target.data()).containsEntry(KEY, "former");
 
         Files.write(file(), checked);
         assertThatThrownBy(() -> restore(at(Progress.Step.DELETING, () -> Files.write(file(), other))))
-.hasMessageContaining("changed during the restore");
+                .hasMessageContaining("changed during the restore");
         assertThat(target.serves()).isFalse();
     }
 

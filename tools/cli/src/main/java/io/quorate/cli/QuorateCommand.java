@@ -1,39 +1,54 @@
 package io.quorate.cli;
 
-import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.breaker.CircuitBreaker.ManualOverride.Mode;
+import io.quorate.cli.config.ConfigCommand;
+import io.quorate.cli.config.ConfigFormat;
+import io.quorate.cli.connect.Invocation;
+import io.quorate.cli.output.ExitStatus;
+import io.quorate.cli.output.Output;
+import io.quorate.cli.output.Times;
+import io.quorate.cli.process.LeadCommand;
+import io.quorate.cli.process.LockCommand;
+import io.quorate.cli.recipes.AuditCommand;
+import io.quorate.cli.recipes.BreakerCommand;
+import io.quorate.cli.recipes.EvictCommand;
+import io.quorate.cli.recipes.GroupsCommand;
+import io.quorate.cli.recipes.JobCommand;
+import io.quorate.cli.recipes.ServicesCommand;
+import io.quorate.cli.recipes.SessionCommand;
+import io.quorate.cli.recipes.ShardsCommand;
+import io.quorate.cli.recipes.TaskCommand;
+import io.quorate.cli.recipes.TreeCommand;
+import io.quorate.cli.recipes.WhoCommand;
+import io.quorate.cli.server.InspectCommand;
+import io.quorate.cli.server.LogCommand;
+import io.quorate.cli.server.MemberCommand;
+import io.quorate.cli.server.MembersCommand;
+import io.quorate.cli.server.ServeCommand;
+import io.quorate.cli.transfer.BackupCommand;
+import io.quorate.cli.transfer.MoveCommand;
+import io.quorate.cli.transfer.RecoverCommand;
+import io.quorate.cli.transfer.RestoreCommand;
 import io.quorate.recipe.AuditedAction;
-import io.quorate.spi.Backend;
-import io.quorate.spi.Backends;
-import io.quorate.spi.Place;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.RunLast;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -164,5 +179,4 @@ public final class QuorateCommand extends Invocation {
                     "'" + text + "' is not a mode; write forced-open, disabled or metrics-only");
         }
     }
-
 }

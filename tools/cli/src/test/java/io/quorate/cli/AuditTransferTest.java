@@ -2,14 +2,10 @@ package io.quorate.cli;
 
 import static io.quorate.cli.TestBackends.run;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorate.AuditRecord;
 import io.quorate.Quorate;
-import io.quorate.backup.BackupOptions;
-import io.quorate.backup.Backups;
-import io.quorate.backup.Progress;
 import io.quorate.cli.TestBackends.Kind;
 import io.quorate.support.Gate;
 import java.nio.file.Path;

@@ -17,18 +17,13 @@ import io.quorate.inspector.Inspector;
 import io.quorate.inspector.InspectorOptions;
 import io.quorate.queue.TaskQueue;
 import io.quorate.support.Gate;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +38,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Lists the entrances of operators. A new one fails here until it leaves a record, or is listed as no intervention. */
@@ -125,8 +119,7 @@ final class AuditedEntrancesTest {
 
         // AuditTransferTest and BackupTest check the records of these.
         covered.addAll(List.of("restore", "move"));
-        assertThat(Commands.names()
-                        .filter(name -> !name.matches(OTHER_COMMANDS)))
+        assertThat(Commands.names().filter(name -> !name.matches(OTHER_COMMANDS)))
                 .containsExactlyInAnyOrderElementsOf(covered);
     }
 

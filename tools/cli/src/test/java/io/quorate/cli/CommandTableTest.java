@@ -1,7 +1,6 @@
 package io.quorate.cli;
-import io.quorate.cli.Commands.Result;
 
-import static io.quorate.cli.ExitStatus.FAILED;
+import static io.quorate.cli.output.ExitStatus.FAILED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +12,8 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
+import io.quorate.cli.Commands.Result;
+import io.quorate.cli.connect.Invocation;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
@@ -24,8 +25,6 @@ import io.quorate.spi.SessionOptions;
 import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,7 +128,6 @@ final class CommandTableTest {
             "log dump",
             "log salvage",
             "generate-completion");
-
 
     @AutoClose
     private final TestBackends backends = new TestBackends();

@@ -1,11 +1,12 @@
 package io.quorate.cli;
-import java.util.ArrayList;
-import java.io.IOException;
-import io.quorate.Quorate;
 
+import io.quorate.Quorate;
+import io.quorate.cli.connect.Invocation;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

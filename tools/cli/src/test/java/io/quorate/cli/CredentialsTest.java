@@ -1,10 +1,11 @@
 package io.quorate.cli;
 
-import static io.quorate.cli.ExitStatus.FAILED;
 import static io.quorate.cli.TestBackends.run;
 import static io.quorate.cli.TestBackends.runWith;
+import static io.quorate.cli.output.ExitStatus.FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.connect.ClientTls;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;

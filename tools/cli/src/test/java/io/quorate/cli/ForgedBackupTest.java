@@ -1,21 +1,21 @@
 package io.quorate.cli;
-import io.quorate.backup.DamagedBackupException;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Backups;
+import io.quorate.backup.DamagedBackupException;
 import io.quorate.backup.Doubt;
 import io.quorate.cli.TestBackends.Kind;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
-import io.quorate.Commit;
-import io.quorate.Entry;
 import io.quorate.spi.Export.Grant;
 import io.quorate.spi.Generation;
 import io.quorate.spi.Session;
@@ -199,9 +199,15 @@ final class ForgedBackupTest {
                 .clientsStopped(true)
                 .confirmation(losses::add)
                 .build();
-        try (Session session = backend.open(SessionOptions.builder("test").namespace(namespace).build()).get();
+        try (Session session = backend.open(SessionOptions.builder("test")
+                                .namespace(namespace)
+                                .build())
+                        .get();
                 Quorate client = Quorate.builder().namespace(namespace).openLazily(backend)) {
-            session.commit(Commit.builder().create(Key.of("/former"), FORMER.get("/former")).build()).get();
+            session.commit(Commit.builder()
+                            .create(Key.of("/former"), FORMER.get("/former"))
+                            .build())
+                    .get();
             Map<String, Bytes> expected = new TreeMap<>();
             try {
                 Backups.of(client.admin()).restore(file, options);
@@ -214,12 +220,14 @@ final class ForgedBackupTest {
             assertThat(entries)
                     .as("the target is open")
                     .filteredOn(entry -> entry.key().equals(Generation.KEY))
-                    .allMatch(entry -> Generation.parse(entry.value()).orElseThrow().state() == Generation.State.ACTIVE);
+                    .allMatch(entry ->
+                            Generation.parse(entry.value()).orElseThrow().state() == Generation.State.ACTIVE);
             Map<String, Bytes> actual = new TreeMap<>();
             entries.forEach(entry -> entry.optionalValue()
                     .filter(value -> value.size() > 0)
                     .ifPresent(value -> actual.put(entry.key().toString(), value)));
-            Stream.of(expected, actual).forEach(values -> values.keySet().removeIf(key -> key.matches("/(~|quorate).*")));
+            Stream.of(expected, actual)
+                    .forEach(values -> values.keySet().removeIf(key -> key.matches("/(~|quorate).*")));
             if (!expected.equals(FORMER) && losses.stream().anyMatch(loss -> loss.contains("too large"))) {
                 assertThat(expected).as("the entries that fit").containsAllEntriesOf(actual);
                 assertThat(actual).containsKey("/a");

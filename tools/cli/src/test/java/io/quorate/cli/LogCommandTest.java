@@ -1,5 +1,4 @@
 package io.quorate.cli;
-import io.quorate.support.Gate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,10 +7,10 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.cli.output.ExitStatus;
 import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.support.Gate;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +33,9 @@ final class LogCommandTest {
     private String output = "";
 
     private int run(String... args) {
-        Commands.Result result = Commands.run(Quorate.Builder::open, Stream.concat(Stream.of("log"), Stream.of(args)).toArray());
+        Commands.Result result = Commands.run(
+                Quorate.Builder::open,
+                Stream.concat(Stream.of("log"), Stream.of(args)).toArray());
         output = result.printed();
         return result.status();
     }

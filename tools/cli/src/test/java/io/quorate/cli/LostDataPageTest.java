@@ -11,6 +11,7 @@ import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Backups;
 import io.quorate.backup.Progress;
 import io.quorate.cli.TestBackends.Kind;
+import io.quorate.cli.output.ExitStatus;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
@@ -145,8 +146,7 @@ final class LostDataPageTest {
         try (Quorate application = Quorate.open(uri)) {
             application.atomicLong("sold").addAndGet(1);
             assertThat(runNext()).contains("/atomic-longs");
-            assertThat(run(commands.element(), "yes\nyes\n", ExitStatus.FAILED))
-                    .contains("--allow live-target");
+            assertThat(run(commands.element(), "yes\nyes\n", ExitStatus.FAILED)).contains("--allow live-target");
             assertThat(run(commands.element(), "live-target\n", ExitStatus.FAILED))
                     .contains("give --yes");
             assertThat(run(commands.remove(), "live-target\nyes\n", 0))

@@ -5,6 +5,7 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
 import io.quorate.breaker.CircuitBreaker;
+import io.quorate.cli.recipes.Queues;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;

@@ -1,5 +1,4 @@
 package io.quorate.cli;
-import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,9 +7,9 @@ import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
 import io.quorate.breaker.CircuitBreaker;
+import io.quorate.cli.connect.Invocation;
+import io.quorate.cli.output.ExitStatus;
 import io.quorate.embedded.EmbeddedEnsemble;
-import io.quorate.embedded.EnsembleMember;
-import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
@@ -20,13 +19,8 @@ import io.quorate.lease.LockLease;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOwner;
 import io.quorate.support.Gate;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -36,11 +30,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -85,7 +79,8 @@ final class QuorateCommandTest {
     }
 
     private int runHere(String... args) {
-        return run(Stream.concat(Stream.of("--uri", "embedded:"), Stream.of(args)).toArray(String[]::new));
+        return run(
+                Stream.concat(Stream.of("--uri", "embedded:"), Stream.of(args)).toArray(String[]::new));
     }
 
     @Test

@@ -1,13 +1,15 @@
 package io.quorate.cli;
-import io.quorate.support.Full;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.Quorate;
+import io.quorate.cli.output.ExitStatus;
+import io.quorate.cli.process.GuardedProcessTest;
 import io.quorate.lease.LockLease;
 import io.quorate.support.FreePorts;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -30,8 +32,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the command as shell scripts do: in processes of its own, on a ZooKeeper server. */
 @Gate
@@ -71,10 +71,7 @@ final class QuorateProcessTest {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", script, "sh", directory.toString())
                 .inheritIO()
                 .redirectInput(input);
-        builder.environment()
-                .put(
-                        "QUORATE",
-                        String.join(" ", Commands.java()) + " " + QuorateCommand.class.getName());
+        builder.environment().put("QUORATE", String.join(" ", Commands.java()) + " " + QuorateCommand.class.getName());
         builder.environment().put("QUORATE_CLI_URI", uri());
         return builder.start();
     }
@@ -241,7 +238,8 @@ final class QuorateProcessTest {
         HttpClient http = HttpClient.newHttpClient();
         Path log = directory.resolve("log");
         Path settings = TestBackends.memberSettings(directory);
-        for (String command : List.of("inspect --port 0", "serve --config " + settings + " --port 0 --inspector-port 0")) {
+        for (String command :
+                List.of("inspect --port 0", "serve --config " + settings + " --port 0 --inspector-port 0")) {
             Process server = script("exec $QUORATE " + command + " --actions --config-values >$1/log 2>&1");
             await().atMost(WAIT_LIMIT)
                     .until(() -> Files.exists(log) && Files.readString(log).matches("(?s).*#token=\\S+\\s.*"));
@@ -250,7 +248,10 @@ final class QuorateProcessTest {
 
             HttpRequest rows = HttpRequest.newBuilder(page.resolve("api/rows?section=CONFIG"))
                     .build();
-            await().atMost(WAIT_LIMIT).until(() -> http.send(rows, HttpResponse.BodyHandlers.ofString()).body().contains("\"configValues\":true"));
+            await().atMost(WAIT_LIMIT)
+                    .until(() -> http.send(rows, HttpResponse.BodyHandlers.ofString())
+                            .body()
+                            .contains("\"configValues\":true"));
             HttpResponse<String> answer = http.send(
                     HttpRequest.newBuilder(page.resolve("api/act"))
                             .header("X-Quorate-Token", token)

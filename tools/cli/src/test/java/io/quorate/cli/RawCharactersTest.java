@@ -1,5 +1,4 @@
 package io.quorate.cli;
-import io.quorate.cli.Commands.Result;
 
 import static io.quorate.cli.HostileShop.NAME;
 import static io.quorate.cli.HostileShop.TEXT;
@@ -8,6 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.quorate.cli.Commands.Result;
+import io.quorate.cli.output.Notices;
+import io.quorate.cli.output.Output;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.inspector.Inspector;
 import io.quorate.inspector.InspectorOptions;
@@ -17,8 +19,6 @@ import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.HttpURLConnection;
 import java.net.URLEncoder;
 import java.nio.file.Path;
@@ -108,7 +108,6 @@ final class RawCharactersTest {
             """.lines().toList();
 
     private static final JsonMapper JSON = JsonMapper.shared();
-
 
     @AutoClose
     private final TestBackends backends = new TestBackends();

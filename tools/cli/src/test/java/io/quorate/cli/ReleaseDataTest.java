@@ -2,15 +2,11 @@ package io.quorate.cli;
 
 import static io.quorate.cli.OldInstance.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.Bytes;
 import io.quorate.Commit;
-import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
 import io.quorate.backup.Backups;
-import io.quorate.backup.TransferRefusedException;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigWatcher;

@@ -7,9 +7,6 @@ import io.quorate.spi.Backends;
 import io.quorate.spi.Session;
 import java.io.BufferedReader;
 import java.lang.reflect.Proxy;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -47,7 +44,9 @@ final class StalledCommand {
 
     /** Sends SIGINT when the command has printed a text, and expects an exit status. */
     static String interrupt(String command, String text, int status) throws Exception {
-        Process process = Commands.start("-Dorg.slf4j.simpleLogger.defaultLogLevel=off", StalledCommand.class, (Object[]) command.split(" ", -1));
+        Process process =
+                Commands.start("-Dorg.slf4j.simpleLogger.defaultLogLevel=off", StalledCommand.class, (Object[])
+                        command.split(" ", -1));
         try (BufferedReader output = process.inputReader()) {
             String before =
                     output.lines().takeWhile(line -> !line.contains(text)).collect(Collectors.joining("\n"));

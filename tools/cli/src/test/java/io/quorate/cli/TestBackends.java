@@ -1,7 +1,4 @@
 package io.quorate.cli;
-import io.quorate.support.FreePorts;
-import java.nio.file.Path;
-import java.nio.file.Files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,19 +6,19 @@ import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.lease.LockLease;
+import io.quorate.support.FreePorts;
 import io.quorate.support.postgres.PostgresServer;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.curator.test.TestingServer;
 import org.jspecify.annotations.Nullable;
 
 /** Gives each test new, empty backends of all kinds. The servers start when a test first needs them. */
-final class TestBackends {
+public final class TestBackends {
 
     /** The kinds of backends. */
     enum Kind {
@@ -75,7 +72,7 @@ final class TestBackends {
     }
 
     /** Writes the settings of the only member of a new cluster, and returns their file. */
-    static Path memberSettings(Path directory) throws IOException {
+    public static Path memberSettings(Path directory) throws IOException {
         Path key = Files.writeString(Files.createTempFile(directory, "key", ""), "5a".repeat(32));
         return Files.writeString(directory.resolve("member.properties"), """
                 cluster=shop
@@ -84,7 +81,8 @@ final class TestBackends {
                 directory=data
                 bootstrap=true
                 key.file=%s
-                """.formatted(FreePorts.find(1).get(0), key));
+                """.formatted(
+                        FreePorts.find(1).get(0), key));
     }
 
     static long token(Quorate client) throws InterruptedException {

@@ -355,7 +355,6 @@ final class TransferMistakesTest {
         }
     }
 
-
     @Test
     void locationOfAMoveHasNoCredentials() throws Exception {
         List<String> notices = new ArrayList<>();

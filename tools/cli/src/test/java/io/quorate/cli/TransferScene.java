@@ -7,6 +7,7 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Backups;
+import io.quorate.cli.output.ExitStatus;
 import io.quorate.lease.LockLease;
 import java.io.IOException;
 import java.io.PrintWriter;

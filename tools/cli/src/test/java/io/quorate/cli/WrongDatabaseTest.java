@@ -1,12 +1,10 @@
 package io.quorate.cli;
-import io.quorate.Quorate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.Quorate;
 import io.quorate.support.postgres.PostgresServer;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,8 +53,7 @@ final class WrongDatabaseTest {
     private static final PostgresServer SERVER = PostgresServer.start();
 
     static Stream<String> commands() {
-        return Commands.names()
-                .filter(name -> !EXEMPT.contains(name));
+        return Commands.names().filter(name -> !EXEMPT.contains(name));
     }
 
     private static Quorate refuse(Quorate.Builder builder, String uri) throws InterruptedException {

@@ -1,7 +1,5 @@
 package io.quorate.remote.internal.operation;
 
-import io.quorate.remote.internal.request.Replies;
-import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
@@ -10,6 +8,8 @@ import io.quorate.Guard;
 import io.quorate.Op;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
+import io.quorate.remote.internal.request.Replies;
+import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.spi.kit.OperationFuture;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -5,7 +5,6 @@ import io.quorate.remote.internal.request.IncarnationStripes;
 import io.quorate.remote.internal.request.OwnedPaths;
 import io.quorate.remote.internal.request.Requests;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -14,8 +13,8 @@ import org.apache.zookeeper.Op;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transaction of ZooKeeper, as a {@link SlottedWrite} collects it on the event loop. Besides the caller's changes it
- * has checks and bookkeeping, so it records the purpose of each operation, by which the write interprets a refusal.
+ * One transaction of ZooKeeper, as a {@link SlottedWrite} collects it on the event loop. Besides the caller's changes
+ * it has checks and bookkeeping, so it records the purpose of each operation, by which the write interprets a refusal.
  *
  * <p>A slot is an ephemeral node of the session that each transaction writes first. A stripe is a shared node that
  * counts the creations of some keys.

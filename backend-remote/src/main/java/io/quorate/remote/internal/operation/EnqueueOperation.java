@@ -1,11 +1,5 @@
 package io.quorate.remote.internal.operation;
 
-import io.quorate.remote.internal.request.IncarnationStripes;
-import io.quorate.remote.internal.request.PathMapping;
-import io.quorate.remote.internal.request.Replies;
-import io.quorate.remote.internal.request.SessionContext;
-import io.quorate.remote.internal.request.TicketRemoval;
-import io.quorate.remote.internal.request.Tickets;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
@@ -13,6 +7,12 @@ import io.quorate.Bytes;
 import io.quorate.CommitFailedException;
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.remote.internal.request.IncarnationStripes;
+import io.quorate.remote.internal.request.PathMapping;
+import io.quorate.remote.internal.request.Replies;
+import io.quorate.remote.internal.request.SessionContext;
+import io.quorate.remote.internal.request.TicketRemoval;
+import io.quorate.remote.internal.request.Tickets;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.TicketName;

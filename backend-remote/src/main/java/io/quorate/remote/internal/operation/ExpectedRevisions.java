@@ -1,10 +1,10 @@
 package io.quorate.remote.internal.operation;
 
+import io.quorate.QuorateException;
 import io.quorate.remote.internal.request.IncarnationStripes;
 import io.quorate.remote.internal.request.Renewal;
 import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.SessionContext;
-import io.quorate.QuorateException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

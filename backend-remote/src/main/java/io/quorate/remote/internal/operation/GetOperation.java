@@ -1,10 +1,10 @@
 package io.quorate.remote.internal.operation;
 
+import io.quorate.Entry;
+import io.quorate.Key;
 import io.quorate.remote.internal.request.PathMapping;
 import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.SessionContext;
-import io.quorate.Entry;
-import io.quorate.Key;
 import io.quorate.spi.Read;
 import java.util.List;
 import java.util.Optional;
@@ -14,9 +14,7 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.data.Stat;
 
-/**
- * Reads one entry for {@code Session.get}, in one request. Confined to the event loop.
- */
+/** Reads one entry for {@code Session.get}, in one request. Confined to the event loop. */
 public final class GetOperation extends ReadOperation<Optional<Entry>> {
 
     private final Key key;

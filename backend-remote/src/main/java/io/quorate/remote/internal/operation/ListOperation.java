@@ -1,13 +1,13 @@
 package io.quorate.remote.internal.operation;
 
+import io.quorate.Entry;
+import io.quorate.Key;
 import io.quorate.remote.internal.request.Chunks;
 import io.quorate.remote.internal.request.Dispatcher;
 import io.quorate.remote.internal.request.PathMapping;
 import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.remote.internal.request.Tickets;
-import io.quorate.Entry;
-import io.quorate.Key;
 import io.quorate.spi.Listing;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Read;

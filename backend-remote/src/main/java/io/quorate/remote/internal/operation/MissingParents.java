@@ -1,10 +1,10 @@
 package io.quorate.remote.internal.operation;
 
+import io.quorate.Commit;
+import io.quorate.Op;
 import io.quorate.remote.internal.request.PathMapping;
 import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.SessionContext;
-import io.quorate.Commit;
-import io.quorate.Op;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

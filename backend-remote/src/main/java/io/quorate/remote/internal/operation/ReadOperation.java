@@ -1,10 +1,10 @@
 package io.quorate.remote.internal.operation;
 
+import io.quorate.QuorateException;
 import io.quorate.remote.internal.request.Dispatcher;
 import io.quorate.remote.internal.request.PendingOperation;
 import io.quorate.remote.internal.request.Renewal;
 import io.quorate.remote.internal.request.SessionContext;
-import io.quorate.QuorateException;
 import io.quorate.spi.Read;
 import io.quorate.spi.kit.OperationFuture;
 import java.util.List;

@@ -1,5 +1,9 @@
 package io.quorate.remote.internal.operation;
 
+import io.quorate.BackendUnavailableException;
+import io.quorate.OutcomeUnknownException;
+import io.quorate.QuorateException;
+import io.quorate.TooLargeException;
 import io.quorate.remote.internal.request.Dispatcher;
 import io.quorate.remote.internal.request.OwnedPaths;
 import io.quorate.remote.internal.request.PendingOperation;
@@ -8,10 +12,6 @@ import io.quorate.remote.internal.request.RequestLimit;
 import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.remote.internal.request.SlotPool;
 import io.quorate.remote.internal.request.TicketRemoval;
-import io.quorate.BackendUnavailableException;
-import io.quorate.OutcomeUnknownException;
-import io.quorate.QuorateException;
-import io.quorate.TooLargeException;
 import java.util.List;
 import java.util.Optional;
 import org.apache.zookeeper.KeeperException.Code;

@@ -1,13 +1,13 @@
 package io.quorate.remote.internal.operation;
 
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.QuorateException;
 import io.quorate.remote.internal.request.PendingOperation;
 import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.ServerWatches;
 import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.remote.internal.watch.SubtreeReader;
-import io.quorate.Entry;
-import io.quorate.Key;
-import io.quorate.QuorateException;
 import io.quorate.spi.Read;
 import io.quorate.spi.Snapshot;
 import java.util.Comparator;
@@ -23,7 +23,8 @@ import org.apache.zookeeper.KeeperException.Code;
  * announced with their own. The snapshot is therefore valid at the largest of these zxids, even if the subtree is
  * empty.
  */
-public final class SnapshotOperation extends ReadOperation<Snapshot> implements SubtreeReader.Listener, ServerWatches.Target {
+public final class SnapshotOperation extends ReadOperation<Snapshot>
+        implements SubtreeReader.Listener, ServerWatches.Target {
 
     private final Key prefix;
     private final String path;

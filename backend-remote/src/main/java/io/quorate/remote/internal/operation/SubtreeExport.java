@@ -1,5 +1,11 @@
 package io.quorate.remote.internal.operation;
 
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.Key;
+import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
 import io.quorate.remote.internal.request.Chunks;
 import io.quorate.remote.internal.request.PathMapping;
 import io.quorate.remote.internal.request.PendingOperation;
@@ -7,12 +13,6 @@ import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.ServerWatches;
 import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.remote.internal.watch.SubtreeReader;
-import static java.util.Objects.requireNonNull;
-
-import io.quorate.BackendUnavailableException;
-import io.quorate.Key;
-import io.quorate.QuorateException;
-import io.quorate.SessionClosedException;
 import io.quorate.spi.Export;
 import io.quorate.spi.TicketName;
 import java.util.ArrayDeque;

@@ -1,11 +1,11 @@
 package io.quorate.remote.internal.operation;
 
-import io.quorate.remote.internal.request.PendingOperation;
-import io.quorate.remote.internal.request.Replies;
-import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionExpiredException;
+import io.quorate.remote.internal.request.PendingOperation;
+import io.quorate.remote.internal.request.Replies;
+import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.spi.BackupSupport;
 import io.quorate.spi.Export;
 import java.time.Instant;

@@ -1,11 +1,11 @@
 package io.quorate.remote.internal.operation;
 
+import io.quorate.Key;
+import io.quorate.SessionId;
 import io.quorate.remote.internal.request.Layout;
 import io.quorate.remote.internal.request.PathMapping;
 import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.SessionContext;
-import io.quorate.Key;
-import io.quorate.SessionId;
 import io.quorate.spi.Read;
 import io.quorate.spi.SurveySupport;
 import java.util.List;

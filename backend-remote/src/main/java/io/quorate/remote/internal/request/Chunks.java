@@ -29,7 +29,8 @@ public final class Chunks {
     }
 
     /** Splits paths into lists that fit into one request each. */
-    public static List<List<String>> of(List<String> paths, int largestValue, boolean withChildren, int maxRequestBytes) {
+    public static List<List<String>> of(
+            List<String> paths, int largestValue, boolean withChildren, int maxRequestBytes) {
         int goal = Math.min(REQUEST_GOAL, maxRequestBytes);
         List<List<String>> chunks = new ArrayList<>();
         List<String> chunk = new ArrayList<>();

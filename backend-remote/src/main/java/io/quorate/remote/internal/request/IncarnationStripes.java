@@ -105,8 +105,7 @@ public final class IncarnationStripes {
     }
 
     /** Returns the versions that belong to a revision of a key, or null if they are not known. */
-    public @Nullable
-    Observation observation(String path, long revision) {
+    public @Nullable Observation observation(String path, long revision) {
         Observation known = observations.get(path);
         return known != null && known.revision() == revision ? known : null;
     }

@@ -86,8 +86,7 @@ public final class Renewal {
         }
 
         /** Returns the reason why the write was refused, if it was. */
-        public @Nullable
-        QuorateException failure() {
+        public @Nullable QuorateException failure() {
             return failure;
         }
 

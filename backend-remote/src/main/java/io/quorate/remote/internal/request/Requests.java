@@ -1,11 +1,10 @@
 package io.quorate.remote.internal.request;
 
-import java.nio.charset.StandardCharsets;
-
 import io.quorate.TooLargeException;
 import io.quorate.remote.internal.request.Callbacks.Reply;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.SessionEventLoop;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;

@@ -104,8 +104,7 @@ public final class SlotPool {
     }
 
     /** Returns a slot, or null if too many are in use. The operation is then sent again as soon as one is free. */
-    public @Nullable
-    Slot acquire(PendingOperation op) {
+    public @Nullable Slot acquire(PendingOperation op) {
         Slot slot = free.pollFirst();
         if (slot != null) {
             return slot;

@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 
 /**
  * Deletes the node of a ticket, which is a session's place in a queue, and repeats that until it is confirmed or the
- * session has ended. It usually travels with the session's next write, see {@link Removals}. Confined to the event loop.
+ * session has ended. It usually travels with the session's next write, see {@link Removals}. Confined to the event
+ * loop.
  */
 public final class TicketRemoval extends PendingOperation {
 

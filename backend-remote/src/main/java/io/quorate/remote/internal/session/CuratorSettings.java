@@ -1,10 +1,10 @@
 package io.quorate.remote.internal.session;
 
-import io.quorate.remote.internal.request.AccessLists;
 import static com.google.common.base.Strings.isNullOrEmpty;
 
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
+import io.quorate.remote.internal.request.AccessLists;
 import io.quorate.spi.SessionOptions;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The factory that a {@link Connection} gives to Curator. It creates one ZooKeeper handle and never a second, and passes
- * its events to the session before Curator reacts.
+ * The factory that a {@link Connection} gives to Curator. It creates one ZooKeeper handle and never a second, and
+ * passes its events to the session before Curator reacts.
  *
  * <p>Curator does not receive disconnections. If one lasts for a session timeout by its own clock, it would inject an
  * expiry into the handle, which cannot be switched off. Only the servers decide whether a session has expired, and

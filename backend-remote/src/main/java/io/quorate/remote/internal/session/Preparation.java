@@ -1,11 +1,11 @@
 package io.quorate.remote.internal.session;
 
+import io.quorate.BackendUnavailableException;
+import io.quorate.QuorateException;
 import io.quorate.remote.internal.request.IncarnationStripes;
 import io.quorate.remote.internal.request.PendingOperation;
 import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.SessionContext;
-import io.quorate.BackendUnavailableException;
-import io.quorate.QuorateException;
 import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.quorate.remote.internal.session;
 
-import io.quorate.remote.internal.request.AccessLists;
-import io.quorate.remote.internal.request.Replies;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.AccessDeniedException;
 import io.quorate.QuorateException;
+import io.quorate.remote.internal.request.AccessLists;
+import io.quorate.remote.internal.request.Replies;
 import io.quorate.spi.kit.BackendText;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,5 @@
 package io.quorate.remote.internal.session;
 
-import java.util.EnumSet;
-import java.util.Set;
-
 import com.google.common.net.HostAndPort;
 import com.google.common.primitives.Doubles;
 import com.google.common.primitives.Ints;
@@ -15,10 +12,12 @@ import io.quorate.spi.kit.ViewText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.X509Exception.SSLContextException;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +38,10 @@ public record ServerStatus(Member member, OptionalLong zxid, String answer) {
 
     /** Describes the ensemble by the answers of its servers. */
     public static BackendView viewOf(List<ServerStatus> servers) {
-        Optional<ServerStatus> leader = servers.stream().filter(ServerStatus::leads).findFirst();
-        List<Member> members = servers.stream().map(server -> server.comparedWith(leader)).toList();
+        Optional<ServerStatus> leader =
+                servers.stream().filter(ServerStatus::leads).findFirst();
+        List<Member> members =
+                servers.stream().map(server -> server.comparedWith(leader)).toList();
         boolean available = members.stream().map(Member::role).anyMatch(SERVING::contains);
         return wholeEnsemble(servers).orElse(new BackendView("zookeeper", available, members));
     }

@@ -1,5 +1,13 @@
 package io.quorate.remote.internal.session;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.net.HostAndPort;
+import io.quorate.AccessDeniedException;
+import io.quorate.BackendUnavailableException;
+import io.quorate.QuorateException;
+import io.quorate.SessionId;
+import io.quorate.Subscription;
 import io.quorate.remote.internal.request.AccessLists;
 import io.quorate.remote.internal.request.Callbacks;
 import io.quorate.remote.internal.request.Dispatcher;
@@ -13,14 +21,6 @@ import io.quorate.remote.internal.request.Requests;
 import io.quorate.remote.internal.request.ServerWatches;
 import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.remote.internal.request.SlotPool;
-import static java.util.Objects.requireNonNull;
-
-import com.google.common.net.HostAndPort;
-import io.quorate.AccessDeniedException;
-import io.quorate.BackendUnavailableException;
-import io.quorate.QuorateException;
-import io.quorate.SessionId;
-import io.quorate.Subscription;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;

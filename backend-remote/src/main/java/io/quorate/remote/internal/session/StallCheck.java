@@ -1,7 +1,7 @@
 package io.quorate.remote.internal.session;
 
-import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.Subscription;
+import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.quorate.remote.internal.watch;
 
-import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;

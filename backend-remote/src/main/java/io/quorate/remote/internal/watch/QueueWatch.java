@@ -1,11 +1,11 @@
 package io.quorate.remote.internal.watch;
 
+import io.quorate.Key;
 import io.quorate.remote.internal.request.Chunks;
 import io.quorate.remote.internal.request.Renewal;
 import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.remote.internal.request.Tickets;
-import io.quorate.Key;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;

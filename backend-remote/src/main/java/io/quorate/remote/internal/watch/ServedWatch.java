@@ -1,13 +1,12 @@
 package io.quorate.remote.internal.watch;
 
+import io.quorate.Key;
+import io.quorate.QuorateException;
 import io.quorate.remote.internal.request.PendingOperation;
 import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.ServerWatches;
 import io.quorate.remote.internal.request.SessionContext;
 import io.quorate.spi.TicketName;
-
-import io.quorate.Key;
-import io.quorate.QuorateException;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;

@@ -1,14 +1,14 @@
 package io.quorate.remote.internal.watch;
 
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.QuorateException;
 import io.quorate.remote.internal.request.Chunks;
 import io.quorate.remote.internal.request.PathMapping;
 import io.quorate.remote.internal.request.PendingOperation;
 import io.quorate.remote.internal.request.Renewal;
 import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.SessionContext;
-import io.quorate.Entry;
-import io.quorate.Key;
-import io.quorate.QuorateException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.quorate.remote.internal.watch;
 
+import io.quorate.Entry;
+import io.quorate.Key;
 import io.quorate.remote.internal.request.PathMapping;
 import io.quorate.remote.internal.request.Renewal;
 import io.quorate.remote.internal.request.Replies;
 import io.quorate.remote.internal.request.SessionContext;
-import io.quorate.Entry;
-import io.quorate.Key;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;

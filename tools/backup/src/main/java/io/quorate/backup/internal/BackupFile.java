@@ -1,12 +1,12 @@
 package io.quorate.backup.internal;
-import io.quorate.spi.TicketName;
-import io.quorate.spi.Generation;
 
 import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.backup.BackupSummary;
 import io.quorate.backup.DamagedBackupException;
 import io.quorate.spi.Export;
+import io.quorate.spi.Generation;
+import io.quorate.spi.TicketName;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -169,7 +169,9 @@ final class BackupFile {
             throw damaged("an entry cannot be read", e);
         }
         Key key = item.entry().key();
-        if (key.isRoot() || key.startsWith(Generation.KEY) || key.segments().stream().anyMatch(TicketName::isReserved)) {
+        if (key.isRoot()
+                || key.startsWith(Generation.KEY)
+                || key.segments().stream().anyMatch(TicketName::isReserved)) {
             throw damaged("an entry has a reserved key", null);
         }
         return item;

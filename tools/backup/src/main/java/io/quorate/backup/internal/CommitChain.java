@@ -1,6 +1,4 @@
 package io.quorate.backup.internal;
-import java.util.HashSet;
-import java.util.Set;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
@@ -17,8 +15,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -127,7 +127,9 @@ final class CommitChain {
             send();
         }
         open.keys.add(op.key());
-        for (Key key = op.key(); op instanceof Op.Create && !key.isRoot(); key = key.parent().orElseThrow()) {
+        for (Key key = op.key();
+                op instanceof Op.Create && !key.isRoot();
+                key = key.parent().orElseThrow()) {
             open.keys.add(key);
         }
         open.ops.add(op);

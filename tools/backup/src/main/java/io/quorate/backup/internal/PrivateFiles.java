@@ -1,10 +1,9 @@
 package io.quorate.backup.internal;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.UserPrincipal;
+
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
-import static java.nio.file.StandardOpenOption.WRITE;
 import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -12,6 +11,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -67,7 +68,9 @@ final class PrivateFiles {
                 return Optional.of("belongs to the user " + owner.getName());
             }
             // The group may write: Kubernetes allows that for each file of a volume.
-            return isOpenToAll(file) && !isOpenToAll(own) ? Optional.of("can be changed by each user") : Optional.empty();
+            return isOpenToAll(file) && !isOpenToAll(own)
+                    ? Optional.of("can be changed by each user")
+                    : Optional.empty();
         } finally {
             Files.delete(own);
         }
@@ -90,8 +93,7 @@ final class PrivateFiles {
         Path unfinished = Files.createTempFile(directory, prefix, UNFINISHED);
         try {
             T result;
-            try (FileChannel channel =
-                    FileChannel.open(unfinished, READ, WRITE, NOFOLLOW_LINKS)) {
+            try (FileChannel channel = FileChannel.open(unfinished, READ, WRITE, NOFOLLOW_LINKS)) {
                 result = filler.fill(channel);
                 channel.force(true);
             }

@@ -1,7 +1,7 @@
 package io.quorate.backup.internal;
-import io.quorate.Commit;
 
 import io.quorate.Bytes;
+import io.quorate.Commit;
 import io.quorate.Entry;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;

@@ -1,0 +1,50 @@
+package io.quorate.cli.connect;
+
+import io.quorate.remote.ZooKeeperBackend;
+import io.quorate.remote.ZooKeeperOptions;
+import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Creates the backends that need credentials, and closes them when the command ends. */
+final class SecuredBackends implements AutoCloseable {
+
+    private final List<Backend> backends = new ArrayList<>();
+    private final List<ClientTls> tlsSettings = new ArrayList<>();
+
+    /**
+     * Creates a backend without contacting it.
+     *
+     * @throws IllegalArgumentException if the credentials are invalid, or the backend cannot use them
+     */
+    Backend create(String uri, Credentials credentials) {
+        ZooKeeperOptions.Builder options = optionsOf(uri, credentials).toBuilder();
+        options.authentication(credentials.readAuthentication());
+        if (credentials.hasTls()) {
+            ClientTls tls = credentials.readTls();
+            tlsSettings.add(tls);
+            options.clientProperties(tls.properties());
+        }
+        Backend backend = ZooKeeperBackend.create(options.build());
+        backends.add(backend);
+        return backend;
+    }
+
+    private static ZooKeeperOptions optionsOf(String uri, Credentials credentials) {
+        try (Backend plain = Backends.create(uri)) {
+            if (plain instanceof ZooKeeperBackend zooKeeper) {
+                return zooKeeper.config();
+            }
+        }
+        throw new IllegalArgumentException(credentials.nameOf(credentials.hasTls() ? "tls-*" : "digest*")
+                + " works only with zookeeper://; for postgresql:// use PGPASSWORD, and the URI parameters"
+                + " passwordFile, sslmode, sslrootcert, sslcert and sslkey");
+    }
+
+    @Override
+    public void close() {
+        backends.forEach(Backend::close);
+        tlsSettings.forEach(ClientTls::close);
+    }
+}

@@ -1,0 +1,182 @@
+package io.quorate.cli.process;
+
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the signals of this process. Before there is a command, a signal ends the wait. Afterwards it is queued.
+ *
+ * <p>A terminal or a supervisor may signal the whole process group, and the command must not get the signal twice. Java
+ * does not report the sender of a signal. So an idle {@code cat} runs in the group as a witness: if the signal ends the
+ * witness, the command has received it, too.
+ */
+public final class Signals implements AutoCloseable {
+
+    /** The exit status of a process that a signal has ended is this plus the number of the signal. */
+    static final int STATUS_BASE = 128;
+
+    private static final Map<String, Integer> NUMBERS = Map.of("HUP", 1, "INT", 2, "TERM", 15);
+
+    /** How long the witness has to end. If it takes longer, the command gets the signal twice. */
+    private static final long WITNESS_MILLIS = 300;
+
+    /** A signal that arrived while a command ran. */
+    record Signal(String name, boolean reachedGroup) {
+
+        boolean isTerm() {
+            return name.equals("TERM");
+        }
+
+        /** Sends the signal to a process, unless the process has received it as a member of the group. */
+        void forwardTo(Process process) {
+            if (reachedGroup && ProcessTree.isInOwnGroup(process.toHandle())) {
+                return;
+            }
+            if (isTerm()) {
+                process.destroy();
+            } else {
+                try {
+                    // Java itself can send TERM and KILL only.
+                    new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid()).start();
+                } catch (IOException e) {
+                    process.destroy();
+                }
+            }
+        }
+    }
+
+    private final Thread waiting = Thread.currentThread();
+    private final Queue<Signal> queue = new ConcurrentLinkedQueue<>();
+    private boolean isQueueing;
+    private @Nullable Process witness;
+    private int received;
+    private boolean lastReachedGroup;
+
+    /** Begins to receive signals. Called by the thread that waits for the lock. */
+    public Signals() {
+        NUMBERS.keySet().forEach(name -> handle(name, (proxy, method, arguments) -> receive(name)));
+    }
+
+    /** Returns whether a signal has arrived before there was a command. */
+    public synchronized boolean isInterrupted() {
+        return received != 0;
+    }
+
+    /** Waits for a signal. */
+    public void await() {
+        try {
+            new CountDownLatch(1).await();
+        } catch (InterruptedException e) {
+            // A signal has arrived.
+            return;
+        }
+    }
+
+    /** Returns the exit status of a process that the first signal has ended. */
+    public synchronized int exitStatus() {
+        return STATUS_BASE + received;
+    }
+
+    /**
+     * Queues all further signals for {@link #poll}.
+     *
+     * @throws InterruptedException if a signal has arrived already, so that the command must not start
+     */
+    synchronized void beginQueueing() throws InterruptedException {
+        if (received != 0) {
+            Thread.interrupted();
+            throw new InterruptedException();
+        }
+        isQueueing = true;
+        startWitness();
+    }
+
+    /** Removes and returns the oldest queued signal. Never blocks. */
+    Optional<Signal> poll() {
+        return Optional.ofNullable(queue.poll());
+    }
+
+    /**
+     * Discards the queued signals after one has ended the command, and returns whether the last one reached the whole
+     * process group. Waits for a moment, because that signal may still be on its way.
+     */
+    boolean drain() throws InterruptedException {
+        Thread.sleep(WITNESS_MILLIS);
+        synchronized (this) {
+            queue.clear();
+            return lastReachedGroup;
+        }
+    }
+
+    private synchronized @Nullable Object receive(String name) throws InterruptedException {
+        if (!isQueueing) {
+            received = NUMBERS.getOrDefault(name, 0);
+            waiting.interrupt();
+        } else {
+            boolean hasEnded = witness != null && witness.waitFor(WITNESS_MILLIS, TimeUnit.MILLISECONDS);
+            lastReachedGroup = hasEnded && endedBy(name);
+            queue.add(new Signal(name, lastReachedGroup));
+            if (hasEnded) {
+                startWitness();
+            }
+        }
+        return null;
+    }
+
+    private boolean endedBy(String name) {
+        return witness != null && witness.exitValue() == STATUS_BASE + NUMBERS.getOrDefault(name, 0);
+    }
+
+    private void startWitness() {
+        try {
+            // It reads from a pipe, and so ends with this process.
+            witness = new ProcessBuilder("cat").redirectOutput(Redirect.DISCARD).start();
+        } catch (IOException e) {
+            witness = null;
+        }
+    }
+
+    private void stopWitness() {
+        if (witness != null) {
+            witness.destroy();
+            witness = null;
+        }
+    }
+
+    /** Returns the signals to the JVM. */
+    @Override
+    public synchronized void close() {
+        NUMBERS.keySet().forEach(name -> handle(name, null));
+        stopWitness();
+    }
+
+    /**
+     * Sets the handler of a signal, or the default.
+     *
+     * <p>The JDK has no other way to learn which signal has arrived than {@code sun.misc.Signal}. By reflection,
+     * because the compiler warns of each use, and nothing can suppress that.
+     */
+    private static void handle(String name, @Nullable InvocationHandler handler) {
+        try {
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Class<?> type = Class.forName("sun.misc.SignalHandler");
+            Object target = handler == null
+                    ? type.getField("SIG_DFL").get(null)
+                    : Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
+            signal.getMethod("handle", signal, type)
+                    .invoke(null, signal.getConstructor(String.class).newInstance(name), target);
+        } catch (ReflectiveOperationException e) {
+            // Windows has no HUP. Other JVMs may have none of this, and then end without passing a signal on.
+            return;
+        }
+    }
+}
