@@ -198,6 +198,8 @@ final class QuorateCommandTest {
 
     @Test
     void backendThatDoesNotAnswerIsReported() {
+        // Later, closing it would wait for its operation timeout.
+        client.close();
         opener = (options, uri) -> {
             Quorate quorate = options.operationTimeout(Duration.ofMillis(100)).open(ensemble.backend());
             ensemble.stop(1);
