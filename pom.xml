@@ -35,6 +35,7 @@
   <modules>
     <module>recipes</module>
     <module>testing/backend-kit</module>
+    <module>tools/backup</module>
     <module>backend-embedded</module>
     <module>backend-postgres</module>
     <module>testing/junit</module>
@@ -160,6 +161,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-test-support</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -671,6 +677,13 @@
                   <exclude>io.quorate.spring.internal.monitoring</exclude>
                   <exclude>io.quorate.spring.internal.transactions</exclude>
                   <exclude>io.quorate.spring.internal.trial</exclude>
+                  <exclude>io.quorate.cli.config</exclude>
+                  <exclude>io.quorate.cli.connect</exclude>
+                  <exclude>io.quorate.cli.output</exclude>
+                  <exclude>io.quorate.cli.process</exclude>
+                  <exclude>io.quorate.cli.recipes</exclude>
+                  <exclude>io.quorate.cli.server</exclude>
+                  <exclude>io.quorate.cli.transfer</exclude>
                   <exclude>io.quorate.client</exclude>
                   <exclude>io.quorate.internal</exclude>
                   <exclude>io.quorate.backup.internal</exclude>
@@ -681,6 +694,10 @@
                   <exclude>io.quorate.config.storage</exclude>
                   <exclude>io.quorate.config.watching</exclude>
                   <exclude>io.quorate.queue.internal</exclude>
+                  <exclude>io.quorate.remote.internal.operation</exclude>
+                  <exclude>io.quorate.remote.internal.request</exclude>
+                  <exclude>io.quorate.remote.internal.session</exclude>
+                  <exclude>io.quorate.remote.internal.watch</exclude>
                   <exclude>io.quorate.embedded.log</exclude>
                   <exclude>io.quorate.embedded.log.disk</exclude>
                   <exclude>io.quorate.embedded.log.snapshot</exclude>

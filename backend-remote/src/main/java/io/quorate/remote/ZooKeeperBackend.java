@@ -1,16 +1,18 @@
 package io.quorate.remote;
 
 import io.quorate.ForAuthors;
+import io.quorate.remote.internal.session.ClientProperties;
+import io.quorate.remote.internal.session.CuratorSettings;
+import io.quorate.remote.internal.session.ServerAddresses;
+import io.quorate.remote.internal.session.ServerStatus;
+import io.quorate.remote.internal.session.Servers;
+import io.quorate.remote.internal.session.SessionConnector;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
-import io.quorate.spi.BackendView.Member;
-import io.quorate.spi.BackendView.Role;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,8 +37,6 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class ZooKeeperBackend implements Backend {
 
-    private static final Set<Role> SERVING = EnumSet.of(Role.LEADER, Role.STANDALONE, Role.FOLLOWER, Role.OBSERVER);
-
     private final ZooKeeperOptions config;
     private final Capabilities capabilities;
     private final Set<SessionConnector> sessions = ConcurrentHashMap.newKeySet();
@@ -50,7 +50,7 @@ public final class ZooKeeperBackend implements Backend {
                 config.maxCommitSize(),
                 config.minSessionTimeout(),
                 config.maxSessionTimeout());
-        this.servers = new Servers(config);
+        this.servers = new Servers(config.forClient());
     }
 
     /**
@@ -78,7 +78,8 @@ public final class ZooKeeperBackend implements Backend {
     public CompletableFuture<Session> open(SessionOptions options) {
         capabilities.check(options);
         requireOpen();
-        SessionConnector opening = new SessionConnector(config, capabilities, options, servers, sessions::remove);
+        SessionConnector opening =
+                new SessionConnector(config.forClient(), capabilities, options, servers, sessions::remove);
         sessions.add(opening);
         CompletableFuture<Session> session = opening.start();
         if (closed) {
@@ -119,14 +120,7 @@ public final class ZooKeeperBackend implements Backend {
     @ForAuthors
     public CompletableFuture<BackendView> describe() {
         requireOpen();
-        return servers.statuses().thenApply(statuses -> {
-            Optional<ServerStatus> leader =
-                    statuses.stream().filter(ServerStatus::leads).findFirst();
-            List<Member> members =
-                    statuses.stream().map(status -> status.comparedWith(leader)).toList();
-            boolean available = members.stream().map(Member::role).anyMatch(SERVING::contains);
-            return ServerStatus.wholeEnsemble(statuses).orElse(new BackendView("zookeeper", available, members));
-        });
+        return servers.statuses().thenApply(ServerStatus::viewOf);
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Key;
 import io.quorate.SessionExpiredException;
+import io.quorate.remote.internal.request.Callbacks;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -223,7 +224,7 @@ final class CallbacksTest {
     void onlyOneClassCreatesCallbacks() throws Exception {
         List<String> creators = new ArrayList<>();
         for (Map.Entry<String, List<String>> file : ConstantPools.symbols().entrySet()) {
-            Class<?> type = Class.forName("io.quorate.remote." + file.getKey().replace(".class", ""));
+            Class<?> type = Class.forName(file.getKey());
             if (Watcher.class.isAssignableFrom(type)
                     || AsyncCallback.class.isAssignableFrom(type)
                     || file.getValue().stream().anyMatch(LAMBDA.asMatchPredicate())) {

@@ -12,6 +12,7 @@ import io.quorate.AccessDeniedException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
+import io.quorate.remote.internal.session.CuratorSettings;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Session;
@@ -312,9 +313,11 @@ final class CuratorSettingsTest {
                             .timeout())
                     .isEqualTo(own);
         }
-        assertThat(new CuratorSettings(options(builder).build()).connectionTimeout())
+        assertThat(new CuratorSettings(options(builder).build().forClient()).connectionTimeout())
                 .hasSeconds(12);
-        assertThat(new CuratorSettings(options(builder).connectionTimeout(own).build()).connectionTimeout())
+        assertThat(new CuratorSettings(
+                                options(builder).connectionTimeout(own).build().forClient())
+                        .connectionTimeout())
                 .isEqualTo(own);
     }
 

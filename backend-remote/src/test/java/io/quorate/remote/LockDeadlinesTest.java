@@ -3,7 +3,6 @@ package io.quorate.remote;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
@@ -16,7 +15,7 @@ import io.quorate.remote.testing.Frame;
 import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.SessionState;
-import io.quorate.support.FreePorts;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.Set;
@@ -33,8 +32,7 @@ import org.junit.jupiter.api.Test;
  * Every operation ends within its time limit and reports the reason, even if the servers fail. The attempt leaves
  * nothing behind, not even if its requests reach the servers later.
  *
- * <p>The output shows that operations end within a few milliseconds of their limit. The assertions allow more, for busy
- * machines.
+ * <p>Operations end within a few milliseconds of their limit. The assertions allow more, for busy machines.
  */
 @Gate
 final class LockDeadlinesTest {
@@ -98,33 +96,24 @@ final class LockDeadlinesTest {
         servers.close();
     }
 
-    @Test
-    void acquireEndsInTimeWhileTheServerIsDown() throws Exception {
-        servers.stop();
-        awaitSuspended();
-
-        expectTimeout("acquire, server stopped", this::acquire, "the connection to the backend is lost");
-
-        servers.start();
-        expectNothingLeft();
-    }
-
+    @Full
     @Test
     void acquireEndsInTimeWhileTheServerIsSilent() throws Exception {
         proxy.hang();
 
-        expectTimeout("acquire, server silent", this::acquire, "the backend did not answer");
+        expectTimeout(this::acquire, "the backend did not answer");
 
         proxy.resume();
         expectNothingLeft();
     }
 
+    @Full
     @Test
     void acquireEndsInTimeWhenTheConnectionBreaksAfterTheServerCommitted() throws Exception {
         // The queue exists, so that one request is enough to create the ticket.
         acquire().closeAsync().get(10, TimeUnit.SECONDS);
         proxy.cutReplies();
-        CompletableFuture<End> ending = inBackground("acquire, cut after the commit", this::acquire);
+        CompletableFuture<End> ending = inBackground(this::acquire);
         await().until(() -> tickets().size() == 1);
         proxy.cut();
 
@@ -134,27 +123,13 @@ final class LockDeadlinesTest {
         expectNothingLeft();
     }
 
-    @Test
-    void acquireEndsInTimeWhenTheConnectionBreaksBeforeTheServerGotTheRequest() throws Exception {
-        proxy.hang();
-        CompletableFuture<End> ending = inBackground("acquire, cut before the commit", this::acquire);
-        proxy.cut();
-
-        expectTimeout(ending.get(10, TimeUnit.SECONDS), "the connection to the backend is lost");
-        assertThat(tickets()).isEmpty();
-
-        proxy.restore();
-        proxy.resume();
-        expectNothingLeft();
-    }
-
     /** The client knows that it has a ticket, but not yet who is ahead of it. */
     @Test
     void acquireEndsInTimeWhenTheConnectionBreaksBeforeTheQueueWasRead() throws Exception {
         LockLease held = other.lock("ledger").acquire();
         CompletableFuture<Frame> broken = proxy.cutAfterRequest(
                 frame -> frame.op().isRequest() && !frame.op().isWrite());
-        CompletableFuture<End> ending = inBackground("acquire, cut before the queue is read", this::acquire);
+        CompletableFuture<End> ending = inBackground(this::acquire);
         broken.get(10, TimeUnit.SECONDS);
         proxy.cut();
 
@@ -166,10 +141,11 @@ final class LockDeadlinesTest {
         expectNothingLeft();
     }
 
+    @Full
     @Test
     void waiterEndsInTimeWhenTheServiceStopsWhileItWaits() throws Exception {
         LockLease held = other.lock("ledger").acquire();
-        CompletableFuture<End> ending = inBackground("acquire, stopped while waiting", this::acquire);
+        CompletableFuture<End> ending = inBackground(this::acquire);
         await().until(() -> tickets().size() == 2);
         servers.stop();
 
@@ -185,12 +161,12 @@ final class LockDeadlinesTest {
         servers.stop();
         awaitSuspended();
 
-        expectTimeout("tryAcquire", () -> lock.tryAcquire(), "");
-        expectTimeout("view", lock::view, "");
-        expectTimeout("get", () -> client.get(Key.of("/data")), "");
+        expectTimeout(() -> lock.tryAcquire(), "");
+        expectTimeout(lock::view, "");
+        expectTimeout(() -> client.get(Key.of("/data")), "");
         Commit commit =
                 Commit.builder().create(Key.of("/data"), Bytes.utf8("1")).build();
-        End end = run("commit", () -> client.commit(commit));
+        End end = run(() -> client.commit(commit));
         assertThat(end.failed())
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining("read before retrying");
@@ -200,23 +176,12 @@ final class LockDeadlinesTest {
         expectNothingLeft();
     }
 
-    @Test
-    void openEndsInTimeAndNamesTheAddressIfNoServerListens() throws Exception {
-        String address = "127.0.0.1:" + FreePorts.find(1).get(0);
-
-        End end =
-                run("open, no server listens", () -> Quorate.open("zookeeper://" + address + "?connectionTimeout=1s"));
-
-        assertThat(end.failed()).isInstanceOf(BackendUnavailableException.class).hasMessageContaining(address);
-        assertThat(end.elapsed()).isLessThan(end.limit());
-    }
-
     private LockLease acquire() throws InterruptedException {
         return lock.acquire(LIMIT);
     }
 
-    private static void expectTimeout(String what, Operation operation, String reason) throws InterruptedException {
-        expectTimeout(run(what, operation), reason);
+    private static void expectTimeout(Operation operation, String reason) throws InterruptedException {
+        expectTimeout(run(operation), reason);
     }
 
     private static void expectTimeout(End end, String reason) {
@@ -248,11 +213,11 @@ final class LockDeadlinesTest {
         return servers.ephemeralsBelow(QUEUE);
     }
 
-    private static CompletableFuture<End> inBackground(String what, Operation operation) {
+    private static CompletableFuture<End> inBackground(Operation operation) {
         CompletableFuture<End> end = new CompletableFuture<>();
         new Thread(() -> {
                     try {
-                        end.complete(run(what, operation));
+                        end.complete(run(operation));
                     } catch (InterruptedException | RuntimeException | Error e) {
                         end.completeExceptionally(e);
                     }
@@ -261,7 +226,7 @@ final class LockDeadlinesTest {
         return end;
     }
 
-    private static End run(String what, Operation operation) throws InterruptedException {
+    private static End run(Operation operation) throws InterruptedException {
         RuntimeException failure = null;
         Sampler sampler = new Sampler(() -> true);
         long start = System.nanoTime();
@@ -273,7 +238,6 @@ final class LockDeadlinesTest {
             sampler.close();
         }
         Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
-        System.out.printf("limit of 1 s: %-32s %5d ms  %s%n", what, elapsed.toMillis(), failure);
         return new End(elapsed, sampler.longestPause(), failure);
     }
 

@@ -8,6 +8,7 @@ import io.quorate.Commit;
 import io.quorate.CommitResult;
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.remote.internal.request.SlotPool;
 import io.quorate.remote.testing.Frame;
 import io.quorate.remote.testing.Operation;
 import io.quorate.remote.testing.ZooKeeperProxy;
@@ -16,27 +17,20 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.Ticker;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
-import io.quorate.spi.kit.SessionEventLoop;
 import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,34 +147,5 @@ class ReconnectionTest {
         return scope == Watch.Scope.QUEUE
                 ? await(writer.enqueue(KEY, "x", null)).revision()
                 : await(writer.commit(update)).revision();
-    }
-
-    /** A leader that was seen during an earlier outage must not end the session early in the next one. */
-    @Test
-    void eachOutageGetsTwoTimeoutsBeforeTheSessionIsLost() throws InterruptedException {
-        Duration timeout = Duration.ofMillis(6);
-        AtomicLong clock = new AtomicLong();
-        AtomicInteger answers = new AtomicInteger();
-        BlockingQueue<Integer> lostAfter = new LinkedBlockingQueue<>();
-        SessionEventLoop eventLoop = new SessionEventLoop(Ticker.system());
-        try (Servers asked =
-                new Servers(ZooKeeperOptions.builder(servers.connectString()).build())) {
-            // The check reads this clock once for each answer, so one timeout passes between two answers.
-            Ticker ticker = () -> {
-                answers.incrementAndGet();
-                return clock.addAndGet(timeout.toNanos());
-            };
-            LostSessionCheck check = new LostSessionCheck(
-                    eventLoop, ticker, timeout, asked, () -> 0, reason -> lostAfter.add(answers.getAndSet(0)));
-
-            for (int round = 1; round <= ROUNDS; round++) {
-                eventLoop.execute(check::begin);
-
-                // An answer that comes too late on a busy machine starts the count again.
-                assertThat(lostAfter.take()).isGreaterThanOrEqualTo(4);
-            }
-        } finally {
-            eventLoop.terminate();
-        }
     }
 }

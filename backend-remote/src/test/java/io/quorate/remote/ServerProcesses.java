@@ -3,6 +3,7 @@ package io.quorate.remote;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.HostAndPort;
+import io.quorate.remote.internal.session.ServerStatus;
 import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.spi.BackendView.Role;
 import io.quorate.spi.testing.TcpProxy;

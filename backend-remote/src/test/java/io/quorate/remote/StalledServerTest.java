@@ -25,8 +25,6 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Two proxies of one server stand for two servers. {@link ServerFaultsTest} has real faults and the default timeout.
@@ -87,12 +85,15 @@ final class StalledServerTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void sessionLeavesASilentServerWhileItIsProven(boolean ownFactory) throws Exception {
-        if (ownFactory) {
-            options.curator(() -> CuratorFrameworkFactory.builder().zookeeperFactory(new OwnFactory()));
-        }
+    @Full
+    @Test
+    void sessionWithItsOwnFactoryLeavesASilentServer() throws Exception {
+        options.curator(() -> CuratorFrameworkFactory.builder().zookeeperFactory(new OwnFactory()));
+        sessionLeavesASilentServerWhileItIsProven();
+    }
+
+    @Test
+    void sessionLeavesASilentServerWhileItIsProven() throws Exception {
         try (Backend backend = ZooKeeperBackend.create(options.build());
                 Session session = backend.open(
                                 SessionOptions.builder("ana").timeout(TIMEOUT).build())

@@ -1,6 +1,6 @@
 package io.quorate.remote;
 
-import static java.util.Objects.requireNonNull;
+import static io.quorate.remote.ZooKeeperSessionTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +14,7 @@ import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
 import io.quorate.remote.ZooKeeperOptions.Authentication;
 import io.quorate.remote.ZooKeeperOptions.Secret;
+import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
@@ -21,25 +22,18 @@ import io.quorate.spi.SessionState;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.support.Gate;
-import java.io.File;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.server.ServerCnxnFactory;
-import org.apache.zookeeper.server.ZooKeeperServer;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,23 +45,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Gate
 final class ZooKeeperOperatorTest {
 
-    private static @Nullable ServerCnxnFactory server;
+    @AutoClose
+    private static ZooKeeperServers server;
 
-    private final List<AutoCloseable> closing = new java.util.ArrayList<>();
+    private final List<AutoCloseable> closing = new ArrayList<>();
 
     @BeforeAll
     static void startServer() throws Exception {
-        File directory = Files.createTempDirectory("quorate-zookeeper").toFile();
-        directory.deleteOnExit();
-        ServerCnxnFactory started =
-                ServerCnxnFactory.createFactory(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100);
-        started.startup(new ZooKeeperServer(directory, directory, 500));
-        server = started;
-    }
-
-    @AfterAll
-    static void stopServer() {
-        requireNonNull(server).shutdown();
+        server = ZooKeeperServers.standalone();
     }
 
     @AfterEach
@@ -161,7 +146,7 @@ final class ZooKeeperOperatorTest {
                                 .build()))
                         .revision())
                 .isGreaterThan(after.token());
-        org.awaitility.Awaitility.await().until(() -> session.provenUntilNanos() > proven);
+        Awaitility.await().until(() -> session.provenUntilNanos() > proven);
         assertThat(before.isHeld()).isTrue();
     }
 
@@ -177,7 +162,7 @@ final class ZooKeeperOperatorTest {
         LockLease holder = named.lock("orders").acquire(Duration.ofSeconds(10));
 
         CompletableFuture<LockLease> waiting = anonymous.lock("orders").acquireAsync();
-        org.awaitility.Awaitility.await()
+        Awaitility.await()
                 .until(() -> named.lock("orders").viewAsync().join().all().size() == 2);
         // This answer arrives after all events about the holder that the waiter's session has received.
         assertThat(anonymous.lock("orders").tryAcquire()).isEmpty();
@@ -256,7 +241,7 @@ final class ZooKeeperOperatorTest {
 
         assertThat(client.lock("orders").tryAcquire()).isEmpty();
         CompletableFuture<LockLease> waiting = client.lock("orders").acquireAsync();
-        org.awaitility.Awaitility.await()
+        Awaitility.await()
                 .until(() -> client.lock("orders").viewAsync().join().all().size() == 2);
         assertThat(waiting).isNotDone();
         raw().delete(path, -1);
@@ -278,15 +263,11 @@ final class ZooKeeperOperatorTest {
     }
 
     private static ZooKeeperOptions config(String namespace) {
-        return ZooKeeperOptions.builder(address())
+        return ZooKeeperOptions.builder(server.connectString())
                 .namespace(Key.of(namespace))
                 .minSessionTimeout(Duration.ofMillis(1))
                 .maxSessionTimeout(Duration.ofSeconds(60))
                 .build();
-    }
-
-    private static String address() {
-        return "127.0.0.1:" + requireNonNull(server).getLocalPort();
     }
 
     private ZooKeeperBackend backend(ZooKeeperOptions config) {
@@ -305,7 +286,7 @@ final class ZooKeeperOperatorTest {
     }
 
     private ZooKeeper raw() throws Exception {
-        ZooKeeper raw = new ZooKeeper(address(), 10_000, event -> {});
+        ZooKeeper raw = new ZooKeeper(server.connectString(), 10_000, event -> {});
         closing.add(raw);
         return raw;
     }
@@ -313,13 +294,5 @@ final class ZooKeeperOperatorTest {
     private static Session open(ZooKeeperBackend backend) {
         return await(backend.open(
                 SessionOptions.builder("test").timeout(Duration.ofSeconds(5)).build()));
-    }
-
-    private static <T> T await(CompletableFuture<T> future) {
-        try {
-            return future.copy().orTimeout(10, TimeUnit.SECONDS).join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        }
     }
 }

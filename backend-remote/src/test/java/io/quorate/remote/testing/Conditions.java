@@ -1,8 +1,6 @@
 package io.quorate.remote.testing;
 
 import java.time.Duration;
-import java.util.concurrent.Callable;
-import org.apache.zookeeper.KeeperException.ConnectionLossException;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -16,13 +14,5 @@ final class Conditions {
                 .atMost(Duration.ofSeconds(30))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(5));
-    }
-
-    /**
-     * The result of a request that is repeated while the connection is lost under it. A client's state does not show
-     * when that is over: it still says connected some time after the connection broke.
-     */
-    static <T> T onceConnected(Callable<T> request) {
-        return await().ignoreException(ConnectionLossException.class).until(request, result -> true);
     }
 }

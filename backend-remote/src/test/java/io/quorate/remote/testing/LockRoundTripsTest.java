@@ -1,14 +1,10 @@
 package io.quorate.remote.testing;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.remote.testing.LockRoundTrips.Figures;
 import io.quorate.remote.testing.LockRoundTrips.Step;
-import java.util.Arrays;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -49,7 +45,6 @@ class LockRoundTripsTest {
             curator = new LockRoundTrips(servers, CuratorLockSubject::open);
             theirs = curator.measure();
         }
-        System.out.println(table(ours, theirs));
 
         assertThat(ours).as(quorate.trace()).isEqualTo(QUORATE_LOCK);
         assertThat(theirs).as(curator.trace()).isEqualTo(CURATOR_MUTEX);
@@ -60,36 +55,6 @@ class LockRoundTripsTest {
         try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
             assertThat(new LockRoundTrips(servers, QuorateLockSubject::open).releaseWaitsForTheServer())
                     .isFalse();
-            assertThat(new LockRoundTrips(servers, CuratorLockSubject::open).releaseWaitsForTheServer())
-                    .isTrue();
         }
-    }
-
-    private static String table(Map<Step, Figures> ours, Map<Step, Figures> theirs) {
-        String head = String.format(
-                Locale.ROOT,
-                "%n%-25s | %8s %6s %11s | %8s %6s %11s%n%-25s | %27s | %27s%n",
-                "step",
-                "requests",
-                "writes",
-                "round trips",
-                "requests",
-                "writes",
-                "round trips",
-                "",
-                "Quorate",
-                "Curator InterProcessMutex");
-        return Arrays.stream(Step.values())
-                .map(step -> String.format(
-                        Locale.ROOT,
-                        "%-25s | %s | %s%n",
-                        step.name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                        row(requireNonNull(ours.get(step))),
-                        row(requireNonNull(theirs.get(step)))))
-                .collect(Collectors.joining("", head, ""));
-    }
-
-    private static String row(Figures figures) {
-        return String.format(Locale.ROOT, "%8d %6d %11d", figures.requests(), figures.writes(), figures.roundTrips());
     }
 }

@@ -14,7 +14,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +51,6 @@ final class ProxyLoop implements Runnable {
     private final List<QuietWaiter> quietWaiters = new ArrayList<>();
     private final long originNanos = System.nanoTime();
 
-    private Predicate<Frame> uncounted = frame -> false;
     private int accepted;
     private boolean refusing;
     private boolean hanging;
@@ -255,7 +253,7 @@ final class ProxyLoop implements Runnable {
     }
 
     boolean isCounted(Frame frame) {
-        return frame.op() != Operation.PING && !uncounted.test(frame);
+        return frame.op() != Operation.PING;
     }
 
     @Nullable
@@ -291,10 +289,6 @@ final class ProxyLoop implements Runnable {
     }
 
     // Called by the proxy's owner. Each runs as a command.
-
-    void leaveOut(Predicate<Frame> frames) {
-        uncounted = frames;
-    }
 
     void arm(CutTrigger trigger) {
         triggers.add(trigger);

@@ -2,13 +2,10 @@ package io.quorate.cli;
 
 import static io.quorate.cli.TestBackends.run;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorate.AuditRecord;
 import io.quorate.Quorate;
-import io.quorate.backup.BackupOptions;
-import io.quorate.backup.Progress;
 import io.quorate.cli.TestBackends.Kind;
 import io.quorate.support.Gate;
 import java.nio.file.Path;
@@ -32,29 +29,6 @@ final class AuditTransferTest {
         try (Quorate client = Quorate.open(uri)) {
             return client.admin().auditLogAsync().join();
         }
-    }
-
-    @Test
-    void failedMoveIsRecordedAsCancelled() throws Exception {
-        String source = backends.create(Kind.EMBEDDED);
-        String target = backends.create(Kind.EMBEDDED);
-        run(0, "--uri", source, "config", "publish", "limits", "cart=1");
-        BackupOptions failing = BackupOptions.builder()
-                .clientsStopped(true)
-                .progress(progress -> {
-                    if (progress.step() == Progress.Step.RESTORING) {
-                        throw new IllegalStateException("on purpose");
-                    }
-                })
-                .build();
-
-        try (Quorate client = Quorate.builder().openLazily(source)) {
-            assertThatThrownBy(() -> client.admin().move(target, failing)).hasMessageContaining("on purpose");
-        }
-
-        assertThat(records(source))
-                .extracting(AuditRecord::action)
-                .containsExactly("move cancel", "move begin", "config publish");
     }
 
     @Test

@@ -17,18 +17,13 @@ import io.quorate.inspector.Inspector;
 import io.quorate.inspector.InspectorOptions;
 import io.quorate.queue.TaskQueue;
 import io.quorate.support.Gate;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +37,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Lists the entrances of operators. A new one fails here until it leaves a record, or is listed as no intervention. */
@@ -57,7 +51,7 @@ final class AuditedEntrancesTest {
             + "|backup|log (check|dump|salvage)|generate-completion|\\w+ (list|show)|config (get|watch|export|history|diff|status)";
 
     private static final String READING_METHODS =
-            "watch.*|asOperator|context|auditLog|describe|place|placeName|catalog|sessions|backup|checkBackup";
+            "watch.*|asOperator|context|auditLog|describe|place|placeName|catalog|sessions|backend";
 
     @TempDir
     Path directory;
@@ -73,14 +67,7 @@ final class AuditedEntrancesTest {
 
     @BeforeEach
     void start() throws Exception {
-        Path key = Files.writeString(directory.resolve("key"), "5a".repeat(32));
-        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            settings = Files.writeString(
-                    directory.resolve("member.properties"),
-                    "cluster=audit\nmember=1\ndirectory=data\nbootstrap=true\nkey.file=key\nmember.1=127.0.0.1:"
-                            + free.getLocalPort());
-        }
+        settings = TestBackends.memberSettings(directory);
         open();
         shop.configPublisher("limits").publish(ConfigUpdate.create().set("cart", "1"));
         shop.watchConfig("limits", Limits.class).await(LIMIT);
@@ -131,8 +118,7 @@ final class AuditedEntrancesTest {
 
         // AuditTransferTest and BackupTest check the records of these.
         covered.addAll(List.of("restore", "move"));
-        assertThat(commands(QuorateCommand.commandLine(Quorate.Builder::open))
-                        .filter(name -> !name.matches(OTHER_COMMANDS)))
+        assertThat(Commands.names().filter(name -> !name.matches(OTHER_COMMANDS)))
                 .containsExactlyInAnyOrderElementsOf(covered);
     }
 
@@ -185,8 +171,6 @@ final class AuditedEntrancesTest {
         ana().delete(Admin.Kind.ATOMIC_LONG, "visits");
         assertOneRecord("delete", "ana");
 
-        // AuditTransferTest and BackupTest check the records of these.
-        covered.addAll(List.of("restore", "move", "cancelMove", "cancelRestore"));
         assertThat(methods(Admin.class).filter(name -> !name.matches(READING_METHODS)))
                 .hasSameElementsAs(covered);
         assertThat(methods(EnsembleMemberMXBean.class))
@@ -211,12 +195,6 @@ final class AuditedEntrancesTest {
         return Stream.of(type.getDeclaredMethods())
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
                 .map(Method::getName);
-    }
-
-    private static Stream<String> commands(CommandLine line) {
-        return line.getSubcommands().isEmpty()
-                ? Stream.of(line.getCommandSpec().qualifiedName().substring("quorate ".length()))
-                : line.getSubcommands().values().stream().flatMap(AuditedEntrancesTest::commands);
     }
 
     private static SessionId sessionOf(Quorate client) throws InterruptedException {
@@ -268,13 +246,9 @@ final class AuditedEntrancesTest {
         if (!name.matches("member|recover")) {
             all.add("--uri=embedded:");
         }
-        StringWriter printed = new StringWriter();
-        int status = QuorateCommand.commandLine((builder, uri) -> builder.open(member.backend()), Map.of())
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(printed))
-                .execute(all.toArray(String[]::new));
-        assertThat(status).as("%s: %s", all, printed).isZero();
-        return printed.toString();
+        Commands.Result result = Commands.run((builder, uri) -> builder.open(member.backend()), all.toArray());
+        assertThat(result.status()).as("%s: %s", all, result).isZero();
+        return result.printed();
     }
 
     private String rows(Inspector page, String section) throws Exception {

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorate.Admin;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.backup.Backups;
 import io.quorate.cli.TestBackends.Kind;
+import io.quorate.cli.output.ExitStatus;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.support.Full;
@@ -19,8 +20,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -91,19 +90,7 @@ final class InterruptedCommandsTest {
     }
 
     static Process start(Path temporary, Object... arguments) throws IOException {
-        // A build in the background ignores INT, and its child processes would inherit that.
-        List<String> command = new ArrayList<>(List.of(
-                "env",
-                "--default-signal=INT",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Djava.io.tmpdir=" + temporary,
-                "-cp",
-                System.getProperty("java.class.path"),
-                QuorateCommand.class.getName()));
-        Stream.of(arguments).map(String::valueOf).forEach(command::add);
-        return new ProcessBuilder(command).redirectErrorStream(true).start();
+        return Commands.start("-Djava.io.tmpdir=" + temporary, QuorateCommand.class, arguments);
     }
 
     /** Kills the command at a random time after it has begun its work. It may finish before. */
@@ -124,7 +111,7 @@ final class InterruptedCommandsTest {
 
             Object[] backup = {"backup", file, "--uri", source, "--yes"};
             kill(1_200, backup);
-            assertThat(!Files.exists(file) || Admin.checkBackup(file).entries() > ENTRIES)
+            assertThat(!Files.exists(file) || Backups.check(file).entries() > ENTRIES)
                     .isTrue();
             run(0, backup);
 
@@ -165,14 +152,14 @@ final class InterruptedCommandsTest {
             Path file = disk.resolve("shop.backup");
             run(0, "backup", file, "--uri", source);
 
-            failsAndThenFinishes(disk, () -> Admin.checkBackup(file), "backup", file, "--uri", source, "--yes");
+            failsAndThenFinishes(disk, () -> Backups.check(file), "backup", file, "--uri", source, "--yes");
             String target = backends.create(Kind.EMBEDDED);
             failsAndThenFinishes(disk, () -> TestBackends.token(source), "move", "--uri", source, "--to", target);
             assertComplete(target, token);
 
             String uri = "embedded:" + disk.resolve("data");
             failsAndThenFinishes(
-                    disk, () -> Admin.checkBackup(file), "restore", file, "--uri", uri, "--clients-stopped", "--yes");
+                    disk, () -> Backups.check(file), "restore", file, "--uri", uri, "--clients-stopped", "--yes");
             Object[] recover = {"recover", disk.resolve("data"), "--yes", "--clients-stopped"};
             failsAndThenFinishes(disk, () -> run(0, "recover", "--check", disk.resolve("data")), recover);
             assertComplete(uri, token);
@@ -189,7 +176,7 @@ final class InterruptedCommandsTest {
 
         Process process = start(disk, arguments);
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(printed).isEqualTo(QuorateCommand.FAILED);
+        assertThat(process.waitFor()).as(printed).isEqualTo(ExitStatus.FAILED);
         assertThat(printed).containsIgnoringCase("space");
 
         Files.delete(ballast);

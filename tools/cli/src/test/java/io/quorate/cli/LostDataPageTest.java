@@ -8,8 +8,10 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Backups;
 import io.quorate.backup.Progress;
 import io.quorate.cli.TestBackends.Kind;
+import io.quorate.cli.output.ExitStatus;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
@@ -106,7 +108,7 @@ final class LostDataPageTest {
 
         places.put("/var/lib/orders", directory.resolve("1"));
         assertThat(runNext()).contains("revision", "lastWrite");
-        assertThat(run(commands.element(), "no\n", QuorateCommand.FAILED)).contains("are lost", "nothing was changed");
+        assertThat(run(commands.element(), "no\n", ExitStatus.FAILED)).contains("are lost", "nothing was changed");
         assertThat(runNext()).contains("members [2] with empty directories");
         long alone = tokenAt(start(1, addresses));
         places.put("/var/lib/orders", directory.resolve("2"));
@@ -136,7 +138,7 @@ final class LostDataPageTest {
         readSection("Restore a backup");
         try (Quorate lost = Quorate.open("embedded:")) {
             lost.atomicLong("sold").addAndGet(42);
-            lost.admin().backup(directory.resolve("orders.backup"));
+            Backups.of(lost.admin()).backup(directory.resolve("orders.backup"));
         }
         String uri = backends.create(Kind.EMBEDDED);
         places.put("zookeeper://localhost:2181", uri);
@@ -144,9 +146,8 @@ final class LostDataPageTest {
         try (Quorate application = Quorate.open(uri)) {
             application.atomicLong("sold").addAndGet(1);
             assertThat(runNext()).contains("/atomic-longs");
-            assertThat(run(commands.element(), "yes\nyes\n", QuorateCommand.FAILED))
-                    .contains("--allow live-target");
-            assertThat(run(commands.element(), "live-target\n", QuorateCommand.FAILED))
+            assertThat(run(commands.element(), "yes\nyes\n", ExitStatus.FAILED)).contains("--allow live-target");
+            assertThat(run(commands.element(), "live-target\n", ExitStatus.FAILED))
                     .contains("give --yes");
             assertThat(run(commands.remove(), "live-target\nyes\n", 0))
                     .contains("of the target and their parents are deleted");
@@ -201,7 +202,8 @@ final class LostDataPageTest {
                 .build();
         try (Quorate operator = Quorate.open(source)) {
             operator.atomicLong("sold").addAndGet(1);
-            assertThatThrownBy(() -> operator.admin().move(target, options)).isInstanceOf(InternalError.class);
+            assertThatThrownBy(() -> Backups.of(operator.admin()).move(target, options))
+                    .isInstanceOf(InternalError.class);
         }
     }
 }

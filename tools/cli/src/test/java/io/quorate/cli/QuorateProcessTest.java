@@ -5,8 +5,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.Quorate;
+import io.quorate.cli.output.ExitStatus;
+import io.quorate.cli.process.GuardedProcessTest;
 import io.quorate.lease.LockLease;
 import io.quorate.support.FreePorts;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -29,8 +32,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the command as shell scripts do: in processes of its own, on a ZooKeeper server. */
 @Gate
@@ -70,12 +71,7 @@ final class QuorateProcessTest {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", script, "sh", directory.toString())
                 .inheritIO()
                 .redirectInput(input);
-        builder.environment()
-                .put(
-                        "QUORATE",
-                        Path.of(System.getProperty("java.home"), "bin", "java")
-                                + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "
-                                + System.getProperty("java.class.path") + " " + QuorateCommand.class.getName());
+        builder.environment().put("QUORATE", String.join(" ", Commands.java()) + " " + QuorateCommand.class.getName());
         builder.environment().put("QUORATE_CLI_URI", uri());
         return builder.start();
     }
@@ -102,7 +98,7 @@ final class QuorateProcessTest {
         Process holder = script(
                 "exec setsid $QUORATE lock reload -- "
                         + "sh -c 'trap \"echo >$0/HUP\" HUP; trap \"echo >$0/INT\" INT; trap \"exit 5\" TERM; echo >$0/ready; while :; do sleep 0.02; done' $1");
-        await().atMost(WAIT_LIMIT).until(() -> Files.exists(directory.resolve("ready")));
+        awaitFile("ready");
         try (Quorate quorate = Quorate.open(uri())) {
             Process waiter = script("exec $QUORATE lock reload -- true");
             await().atMost(WAIT_LIMIT)
@@ -119,7 +115,7 @@ final class QuorateProcessTest {
                     new ProcessBuilder("sh", "-c", "kill -s " + signal + " " + holder.pid())
                             .start()
                             .waitFor();
-                    await().atMost(WAIT_LIMIT).until(() -> Files.exists(directory.resolve(signal)));
+                    awaitFile(signal);
                     assertThat(holder.isAlive()).isTrue();
                 }
             }
@@ -150,10 +146,19 @@ final class QuorateProcessTest {
         }
     }
 
+    @Test
+    void commandDiesIfQuorateIsKilled() throws Exception {
+        commandDiesAfter("KILL");
+    }
+
+    @Full
+    @Test
+    void commandDiesIfQuorateIsFrozen() throws Exception {
+        commandDiesAfter("STOP");
+    }
+
     /** The signal goes to the process group of quorate, which the child of the command has left. */
-    @ParameterizedTest
-    @ValueSource(strings = {"KILL", "STOP"})
-    void commandDiesIfQuorateIsKilledOrFrozen(String signal) throws Exception {
+    private void commandDiesAfter(String signal) throws Exception {
         Process holder = script("exec setsid $QUORATE lock " + signal + " --session-timeout 10s --grace 1s -- "
                 + "sh -c 'setsid sleep 600 & echo $! >$0/child; echo >$0/ready; wait' $1");
         try {
@@ -172,6 +177,7 @@ final class QuorateProcessTest {
     }
 
     /** The program {@code script} provides the terminal, and {@code env} undoes what a background job ignores. */
+    @Full
     @Test
     void commandGetsEachSignalOnceUnderATerminal() throws Exception {
         assumeTrue(script("script -qec true /dev/null </dev/null").waitFor() == 0, "script of util-linux is missing");
@@ -205,7 +211,7 @@ final class QuorateProcessTest {
     void argumentThatTheLocaleCannotDecodeIsRefused() throws Exception {
         Process process = script("LC_ALL=C $QUORATE lock locale -- touch \"$1/$(printf '\\303\\244')\" 2>$1/error");
 
-        assertThat(process.waitFor()).isEqualTo(QuorateCommand.FAILED);
+        assertThat(process.waitFor()).isEqualTo(ExitStatus.FAILED);
         assertThat(directory.resolve("error")).content().contains("LC_ALL=C.UTF-8");
     }
 
@@ -231,7 +237,9 @@ final class QuorateProcessTest {
     void actionOfAnOperatorIsLogged() throws Exception {
         HttpClient http = HttpClient.newHttpClient();
         Path log = directory.resolve("log");
-        for (String command : List.of("inspect --port 0", "serve $1/data --port 0 --inspector-port 0")) {
+        Path settings = TestBackends.memberSettings(directory);
+        for (String command :
+                List.of("inspect --port 0", "serve --config " + settings + " --port 0 --inspector-port 0")) {
             Process server = script("exec $QUORATE " + command + " --actions --config-values >$1/log 2>&1");
             await().atMost(WAIT_LIMIT)
                     .until(() -> Files.exists(log) && Files.readString(log).matches("(?s).*#token=\\S+\\s.*"));
@@ -240,8 +248,10 @@ final class QuorateProcessTest {
 
             HttpRequest rows = HttpRequest.newBuilder(page.resolve("api/rows?section=CONFIG"))
                     .build();
-            assertThat(http.send(rows, HttpResponse.BodyHandlers.ofString()).body())
-                    .contains("\"configValues\":true");
+            await().atMost(WAIT_LIMIT)
+                    .until(() -> http.send(rows, HttpResponse.BodyHandlers.ofString())
+                            .body()
+                            .contains("\"configValues\":true"));
             HttpResponse<String> answer = http.send(
                     HttpRequest.newBuilder(page.resolve("api/act"))
                             .header("X-Quorate-Token", token)
@@ -286,6 +296,7 @@ final class QuorateProcessTest {
         }
     }
 
+    @Full
     @Test
     void threeServersWithTheSameSettingsSurviveAFailure() throws Exception {
         assumeTrue(OS.LINUX.isCurrentOs(), "needs several loopback addresses");

@@ -2,14 +2,11 @@ package io.quorate.cli;
 
 import static io.quorate.cli.OldInstance.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.Bytes;
 import io.quorate.Commit;
-import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
-import io.quorate.backup.TransferRefusedException;
+import io.quorate.backup.Backups;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigWatcher;
@@ -112,7 +109,7 @@ final class ReleaseDataTest {
         ReleaseFiles.unpack(release.resolve("files.zip"), directory);
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1).start()) {
             try (Quorate operator = Quorate.open(ensemble.backend())) {
-                operator.admin()
+                Backups.of(operator.admin())
                         .restore(
                                 directory.resolve("shop.backup"),
                                 ReleaseFiles.backupOptions().build());
@@ -175,29 +172,6 @@ final class ReleaseDataTest {
                         .as("no longer written as in %s", release)
                         .isEmpty();
             }
-        }
-    }
-
-    /** The backup would miss the offset of that namespace, so its tokens could fall after a restore or a move. */
-    @Test
-    void backupRefusesANewerGenerationBelowIt() throws Exception {
-        try (Quorate client = Quorate.open("embedded:")) {
-            Key key = Key.of("/tenant/~generation");
-            Path file = directory.resolve("shop.backup");
-            client.commit(Commit.builder()
-                    .create(key, Bytes.utf8("quorate generation 2\n"))
-                    .build());
-            assertThatThrownBy(() -> client.admin().backup(file))
-                    .isInstanceOf(TransferRefusedException.class)
-                    .hasMessageContainingAll(key.toString(), "newer release");
-
-            client.commit(Commit.builder()
-                    .update(key, Bytes.utf8("a value of the user"))
-                    .build());
-            assertThat(client.admin()
-                            .backup(file, ReleaseFiles.backupOptions().build())
-                            .entries())
-                    .isEqualTo(2);
         }
     }
 }

@@ -6,19 +6,19 @@ import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.lease.LockLease;
+import io.quorate.support.FreePorts;
 import io.quorate.support.postgres.PostgresServer;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.curator.test.TestingServer;
 import org.jspecify.annotations.Nullable;
 
 /** Gives each test new, empty backends of all kinds. The servers start when a test first needs them. */
-final class TestBackends {
+public final class TestBackends {
 
     /** The kinds of backends. */
     enum Kind {
@@ -66,13 +66,23 @@ final class TestBackends {
 
     /** Runs the command as {@link #run} does, with the variables for credentials. */
     static String runWith(Map<String, String> environment, int status, Object... arguments) {
-        StringWriter printed = new StringWriter();
-        int actual = QuorateCommand.commandLine(Quorate.Builder::open, environment)
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(printed))
-                .execute(Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
-        assertThat(actual).as("%s", printed).isEqualTo(status);
-        return printed.toString();
+        Commands.Result result = Commands.runWith(environment, Quorate.Builder::open, arguments);
+        assertThat(result.status()).as("%s", result).isEqualTo(status);
+        return result.printed();
+    }
+
+    /** Writes the settings of the only member of a new cluster, and returns their file. */
+    public static Path memberSettings(Path directory) throws IOException {
+        Path key = Files.writeString(Files.createTempFile(directory, "key", ""), "5a".repeat(32));
+        return Files.writeString(directory.resolve("member.properties"), """
+                cluster=shop
+                member=1
+                member.1=127.0.0.1:%d
+                directory=data
+                bootstrap=true
+                key.file=%s
+                """.formatted(
+                        FreePorts.find(1).get(0), key));
     }
 
     static long token(Quorate client) throws InterruptedException {

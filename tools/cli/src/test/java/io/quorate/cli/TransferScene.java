@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Backups;
+import io.quorate.cli.output.ExitStatus;
 import io.quorate.lease.LockLease;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -71,7 +73,7 @@ final class TransferScene implements AutoCloseable {
         this.file = directory.resolve("orders.backup");
         try (Quorate client = open(this.source)) {
             client.atomicLong("sold").addAndGet(CURRENT);
-            client.admin().backup(file);
+            Backups.of(client.admin()).backup(file);
             tokens.put(this.source, TestBackends.token(client));
         }
         if (replaces()) {
@@ -160,7 +162,7 @@ final class TransferScene implements AutoCloseable {
     void isRefused(String command, String... reasons) throws IOException {
         Map<Path, Long> before = files();
         Result result = run(command);
-        assertThat(result.status()).as("%s%n%s", command, result.printed()).isEqualTo(QuorateCommand.FAILED);
+        assertThat(result.status()).as("%s%n%s", command, result.printed()).isEqualTo(ExitStatus.FAILED);
         assertThat(result.printed()).contains(reasons);
         assertThat(files()).isEqualTo(before);
         assertThat(leases).allMatch(LockLease::isHeld);
@@ -213,7 +215,7 @@ final class TransferScene implements AutoCloseable {
 
     long counterIn(Path backup) throws Exception {
         try (Quorate client = open("embedded:")) {
-            client.admin()
+            Backups.of(client.admin())
                     .restore(
                             backup, BackupOptions.builder().clientsStopped(true).build());
             return client.atomicLong("sold").get();

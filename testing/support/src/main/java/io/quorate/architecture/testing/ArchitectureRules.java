@@ -163,9 +163,9 @@ public final class ArchitectureRules {
         return type.getPackageName().startsWith(className.substring(0, className.lastIndexOf('.') + 1));
     }
 
-    /** Returns the condition that a class is {@code Quorate} or {@code Admin}, or is nested in one of them. */
+    /** Returns the condition that a class is {@code Quorate}, {@code Admin} or {@code Backups}, or is nested in one. */
     public static DescribedPredicate<JavaClass> isEntryPoint() {
-        return isOneOf(List.of("io.quorate.Quorate", "io.quorate.Admin"));
+        return isOneOf(List.of("io.quorate.Quorate", "io.quorate.Admin", "io.quorate.backup.Backups"));
     }
 
     /** Returns the rule that only the named classes read a clock or sleep. */
