@@ -12,7 +12,6 @@ import io.quorate.client.AdminRequests;
 import io.quorate.client.PlaceSurvey;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.storage.ConfigCatalog;
-import io.quorate.config.storage.ConfigKeys;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.group.GroupSnapshot;
@@ -56,11 +55,11 @@ import java.util.concurrent.CompletableFuture;
  * The operations for operators and their tools: they list and watch all recipes, and take locks and sessions away from
  * their owners. {@link Quorate#admin()} returns the instance of a client. Safe for use by many threads.
  *
- * <p>A blocking method returns at the latest after the operation timeout. If the time is
- * over, a read throws {@link TimeoutExceededException}, and a change {@link OutcomeUnknownException} because it may
- * have happened. So may a change that ends with an {@link InterruptedException}. Once the client is closed, each method
- * throws {@link SessionClosedException}. The future of an {@code Async} method fails in the same ways, and completes on
- * the callback executor.
+ * <p>A blocking method returns at the latest after the operation timeout. If the time is over, a read throws
+ * {@link TimeoutExceededException}, and a change {@link OutcomeUnknownException} because it may have happened. So may a
+ * change that ends with an {@link InterruptedException}. Once the client is closed, each method throws
+ * {@link SessionClosedException}. The future of an {@code Async} method fails in the same ways, and completes on the
+ * callback executor.
  */
 @Incubating
 public final class Admin implements RecipeHost {

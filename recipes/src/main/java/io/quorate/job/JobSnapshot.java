@@ -1,8 +1,8 @@
 package io.quorate.job;
 
-import io.quorate.Incubating;
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Incubating;
 import io.quorate.internal.Printable;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.quorate.job;
 
-import io.quorate.Incubating;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.ForAuthors;
+import io.quorate.Incubating;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.SessionClosedException;

@@ -222,7 +222,7 @@ final class TransferTokensTest extends TwoSites {
 
         assertThat(Duration.ofNanos(time.ticker().nanos()).toSeconds()).isEqualTo(12);
         assertThat(source.serves()).isTrue();
-        assertThat(time.await(source.client("app", "/shop").admin().auditLog()))
+        assertThat(time.await(source.client("app", "/shop").admin().auditLogAsync()))
                 .extracting(AuditRecord::action)
                 .containsExactly("move cancel", "move begin");
     }

@@ -1,10 +1,9 @@
 package io.quorate.backup.internal;
 
-import io.quorate.config.storage.ConfigKeys;
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
-import io.quorate.config.ConfigPublisher;
+import io.quorate.config.storage.ConfigKeys;
 import io.quorate.config.storage.PortableConfig;
 import io.quorate.group.Membership;
 import io.quorate.job.ScheduledJob;

@@ -2,9 +2,9 @@ package io.quorate.cli.recipes;
 
 import io.quorate.Admin.Kind;
 import io.quorate.Quorate;
-import io.quorate.job.JobControl;
 import io.quorate.cli.connect.Subcommand;
 import io.quorate.cli.output.Notices;
+import io.quorate.job.JobControl;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.ScheduleText;

@@ -4,7 +4,6 @@ import io.quorate.Quorate;
 import io.quorate.embedded.testing.VirtualClient;
 import io.quorate.job.JobControl;
 import io.quorate.job.JobSnapshot;
-import io.quorate.job.ScheduledJob;
 import io.quorate.spring.Locked;
 import io.quorate.spring.internal.calls.ThreadLeases;
 import io.quorate.spring.internal.client.ClientConfiguration;
