@@ -22,12 +22,14 @@ import org.slf4j.Logger;
  * not serve. The leader removes an observer that stays away. Neither can change the quorum. The leader refuses a member
  * that an operator has removed.
  *
- * <p>Confined to the member's loop, except for the thread that asks the voters.
+ * <p>The member's loop calls {@code tick}, which acts once per election timeout (a <i>round</i>). Asking blocks, so a
+ * network thread runs {@link #askVoters}, and reports through the atomic and the volatile field.
  */
 final class AutomaticObservers {
 
     private static final Logger log = EscapingLogger.of(EnsembleMember.class);
 
+    /** After so many accepted requests without serving, the member raises an alert. */
     private static final int ROUNDS_UNTIL_ALERT = 10;
 
     /** Sends this member's requests to the voters. */
@@ -41,7 +43,7 @@ final class AutomaticObservers {
     private final AddressPattern pattern;
     private final long timeoutRounds;
 
-    /** At the leader, the number of rounds for which each observer has been away. A round is an election timeout. */
+    /** At the leader, the number of rounds for which each observer has been away. */
     private final Map<Integer, Long> absences = new HashMap<>();
 
     private long ticks;

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 /**
  * Asks the leader to change the members of the ensemble. It repeats each request until the committed list has the
  * result, because a request is lost if the leader changes. The ensemble's loop calls {@link #update}; any thread may
- * add a request.
+ * add a request, or fail all of them. Only the loop changes the fields of a pending request.
  */
 final class ChangeRequests {
 
@@ -117,6 +117,7 @@ final class ChangeRequests {
         asked.log().info("{}", asked.text());
         Pending request = new Pending(asked, eventLoop);
         all.add(request);
+        // Check after adding: a concurrent fail may already have emptied the queue.
         RuntimeException over = end;
         if (over != null) {
             fail(over);
@@ -136,7 +137,7 @@ final class ChangeRequests {
         }
     }
 
-    /** A request that stayed would change the ensemble when its member returns, perhaps days later. */
+    /** Fails the requests while the leader refuses this member. Otherwise they might take effect days later. */
     private void failWhileExcluded(String reason) {
         for (Pending request : all) {
             if (request.prepared != null || request.excludedTicks-- <= 0) {
@@ -179,7 +180,7 @@ final class ChangeRequests {
         } else if (change.isBegunIn(member.members())) {
             request.begun = true;
         } else if (request.begun) {
-            // To ask again would undo what another caller has asked for since.
+            // The member was on the list, so another caller has removed or moved it. Asking again would undo that.
             fail(request, "member " + change.member() + " was removed or moved before it could vote");
         } else if (request.ticks > 0) {
             request.ticks--;

@@ -100,7 +100,7 @@ public final class ClusterRecovery implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the number of entries, with those of sessions, which the recovery removes. */
+    /** Returns the number of entries. It includes those that sessions own, although the recovery removes them. */
     public long entries() {
         return survivor.entries();
     }
@@ -205,6 +205,11 @@ public final class ClusterRecovery implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns an index above all that the old cluster can have reached. Indexes are assumed to grow no faster than
+     * {@link Generation} converts time. So it takes the larger of two bounds: the clock, and the survivor's revision
+     * plus the time since its last write, in which lost members may have continued.
+     */
     private long firstIndexAt(Instant now) {
         Instant lastWrite = lastWrite().orElse(now);
         long byClock = Generation.revisionAt(now);

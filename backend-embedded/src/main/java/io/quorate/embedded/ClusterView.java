@@ -19,7 +19,8 @@ import java.util.TreeSet;
  * All members of an ensemble in several processes, as one of them sees them at one moment.
  *
  * <p>Each member is connected to all others, and regularly sends them a report. A report has a row for its sender,
- * which says whether it votes at present. The leader's report also has the lag of each member that follows it.
+ * which says whether it votes at present. The leader's report also has the lag of each member that follows it. A view
+ * is built for one query, and does not change.
  */
 final class ClusterView {
 

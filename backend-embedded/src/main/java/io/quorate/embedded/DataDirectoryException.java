@@ -86,10 +86,7 @@ public final class DataDirectoryException extends QuorateException {
         return refusal(cause) == null ? Reason.FAILED : Reason.INACCESSIBLE;
     }
 
-    /**
-     * Returns how the file system has refused, if it has: Java's exceptions name the file and leave the rest to their
-     * type.
-     */
+    /** Returns advice if the file system denied access, or {@code null}. Java's messages only name the file. */
     private static @Nullable String refusal(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof AccessDeniedException denied) {
@@ -109,6 +106,7 @@ public final class DataDirectoryException extends QuorateException {
         return null;
     }
 
+    /** Converts the failure of a start into an exception of the public API. */
     static QuorateException translate(Throwable cause) {
         if (cause instanceof QuorateException known) {
             return known;

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
  *   <li>{@code embedded:/var/lib/app}, or {@code embedded:/var/lib/app?members=3}: durable, below a directory
  * </ul>
  *
- * <p>Without {@code members} there is one: it starts fastest, and in one process more of them survive faults that only
- * tests cause. The backend owns its ensemble: it starts with the first session and ends with {@link Backend#close}.
+ * <p>Without {@code members} there is one: it starts fastest, and further members in the same process help only against
+ * faults that tests inject. The backend owns its ensemble: it starts with the first session and ends with
+ * {@link Backend#close}.
  *
  * <p>A directory has one owner. A second backend for the same directory, in this process or another, fails with
  * {@link DataDirectoryException} as soon as it opens a session; clients that are to share an ensemble share an

@@ -166,7 +166,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
             }
             host.startMembers();
         }
-        // Also if an earlier call found no thread.
+        // Do this on every call, because an earlier one may have failed to start the thread.
         host.startLoop();
     }
 
@@ -274,7 +274,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         if (!host.isStarted() || host.isClosed()) {
             return OptionalInt.empty();
         }
-        // A deposed leader may not know yet that it was deposed.
+        // A deposed leader may not know it yet, so the newest epoch decides.
         Optional<Member> leader = host.onLoop(() -> host.members().stream()
                 .filter(member -> member.takesWrites() && host.isRunning(member.id()))
                 .max(Comparator.comparingLong(Member::epoch)));

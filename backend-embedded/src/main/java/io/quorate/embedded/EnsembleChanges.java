@@ -100,7 +100,7 @@ record EnsembleChanges(
     private void checkUnused(int id, PeerAddress address, MemberList present) {
         String configured = config.members().get(id);
         if (configured != null && PeerAddress.parse(configured).equals(address)) {
-            // Two members may have swapped their addresses, and one of the records must change first.
+            // Trust the configuration: if two members swap addresses, the first change must name one that is in use.
             return;
         }
         present.members().forEach((other, entry) -> {

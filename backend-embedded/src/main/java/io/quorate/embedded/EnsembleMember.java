@@ -60,9 +60,10 @@ public final class EnsembleMember implements AutoCloseable {
 
     private static final Logger log = EscapingLogger.of(EnsembleMember.class);
 
-    /** A connection that is silent for longer is given up; the leader's heartbeats are watched beside that. */
+    /** A connection closes after so many election timeouts of silence. The protocol notices a silent leader sooner. */
     private static final int SILENT_ELECTIONS = 2;
 
+    /** The number of random bits below the time in the incarnation, which identifies this run of the member. */
     private static final int INCARNATION_SHIFT = 20;
 
     private final MemberOptions config;
@@ -157,7 +158,7 @@ public final class EnsembleMember implements AutoCloseable {
         return new EnsembleMember(config, Environment.PLAIN, TcpNetwork::new);
     }
 
-    /** The same name is the same cluster, so that its members need not agree on an id first. */
+    /** Derives the cluster's id from its name, so that the members need not agree on an id first. */
     static UUID clusterId(String name) {
         return UUID.nameUUIDFromBytes(("quorate cluster " + name).getBytes(StandardCharsets.UTF_8));
     }
@@ -185,7 +186,7 @@ public final class EnsembleMember implements AutoCloseable {
         }
         try {
             begin();
-            // While the directory is being recovered there is nothing else to do.
+            // This thread would only wait for the recovery, so it loads the classes that a failover needs.
             WarmUp.run();
             host.awaitStarted(
                     () -> "the directory was not recovered within " + BackendText.format(config.startTimeout()) + ": "
@@ -238,7 +239,7 @@ public final class EnsembleMember implements AutoCloseable {
                 config.cluster(),
                 new PeerAddress(config.listenAddress().host(), port),
                 config.directory());
-        // Other lists may contain observers, which have no vote.
+        // Warn only if the list names the initial voters. Any other list may contain observers.
         int size = config.members().size();
         if (size % 2 == 0 && !config.joinsByItself() && config.namesInitialMembers()) {
             log.warn("{}", EnsembleOptions.whatIsEven(size));
@@ -333,6 +334,7 @@ public final class EnsembleMember implements AutoCloseable {
                 "member " + config.id() + " was closed while it started; create another one", null);
     }
 
+    /** Locks and checks the directory; returns whether this member has never taken part with it. */
     private boolean openDirectory() {
         try {
             directory.open();

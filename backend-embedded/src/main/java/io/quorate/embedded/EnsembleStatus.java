@@ -67,6 +67,7 @@ final class EnsembleStatus extends Host.Supervisor {
         }
     }
 
+    /** Checks after each round of the loop whether the start is decided; returns false once it is. */
     @Override
     boolean onRound(List<Member> running) {
         lookWhetherStarted(running);
@@ -74,7 +75,7 @@ final class EnsembleStatus extends Host.Supervisor {
     }
 
     private void lookWhetherStarted(List<Member> running) {
-        // A member that still reads its directory may find a mistake there.
+        // Wait for all members: one that still reads its directory may find a mistake that must fail the start.
         if (running.stream().anyMatch(member -> member.lifecycle() == Lifecycle.RECOVERING)) {
             return;
         }

@@ -53,7 +53,10 @@ import org.slf4j.Logger;
  * <p>An {@link EmbeddedEnsemble} has a host with all its members. An {@link EnsembleMember}, which reaches the others
  * over TCP, has a host with one. The two differ in their network and their {@link Supervisor}.
  *
- * <p>Constructing a host starts nothing. Thread-safe.
+ * <p>Constructing a host starts nothing. The owner calls {@link #begin}, {@link #startMembers} and {@link #startLoop},
+ * and finally {@link #markClosed} and {@link #close}. Any thread may call these, and those that submit their work to
+ * the loop. Only the loop may touch a {@link Member}, and call {@link #sessions}, {@link #serving}, {@link #whenAwake},
+ * {@link #runAfter} or {@link #roundNanos}.
  */
 final class Host implements ServedEnsemble {
 
@@ -107,6 +110,7 @@ final class Host implements ServedEnsemble {
     private final Map<Integer, List<Runnable>> paused = new HashMap<>();
 
     private volatile List<Member> running = List.of();
+    // The running members without those that a test has paused. The loop drives only these.
     private volatile List<Member> reachable = List.of();
     private volatile RemovalDelays removalDelays = RemovalDelays.DEFAULT;
     private volatile boolean ending;
@@ -144,7 +148,7 @@ final class Host implements ServedEnsemble {
         this.supervisor = supervisor;
         this.tickNanos = options.electionTimeout().toNanos() / TICKS_PER_ELECTION;
         this.loop = new EnsembleLoop("quorate-" + name, new Work(), tickNanos, System::nanoTime);
-        // Loops do here what streams could: the first stream of a process takes longer than all of them.
+        // No streams here: the first use of one in a process would slow down the start.
         for (int id : ids) {
             addSlot(id);
         }
@@ -198,19 +202,13 @@ final class Host implements ServedEnsemble {
         loop.start();
     }
 
-    /**
-     * Starts all members of this process. The caller does their first work, which is faster than to wait for the thread
-     * that drives them.
-     */
+    /** Starts all members of this process. The caller runs the loop itself, which is faster than waking it. */
     void startMembers() {
         startMembers(System.nanoTime());
         loop.help();
     }
 
-    /**
-     * Starts all members of this process, and does not wait. The incarnation must be greater than that of any earlier
-     * one.
-     */
+    /** Starts all members, and does not wait. The incarnation numbers this run, and must exceed earlier ones. */
     void startMembers(long incarnation) {
         frontEnd.submit(() -> slots.forEach(slot -> start(slot, incarnation)));
     }
@@ -440,10 +438,7 @@ final class Host implements ServedEnsemble {
         return slots.get(id - 1);
     }
 
-    /**
-     * Starts a member that is to be added to an ensemble in this process. It may be the next one, or one that was
-     * removed.
-     */
+    /** Starts a member that is being added in this process. Its id is the next one, or that of a removed member. */
     void open(int id) {
         run(() -> {
             if (id == slots.size() + 1) {

@@ -26,6 +26,7 @@ record MemberCommands(MemberOptions config, MemberSupervisor supervisor, Ensembl
     /** The words of a change: action, id, address, timeout, and perhaps an identity, which may contain spaces. */
     private static final int WORDS = 5;
 
+    /** Runs on a network thread, and blocks until the change is complete or its time is over. */
     @Override
     public String perform(String command, int member, String caller) {
         try {
@@ -34,7 +35,7 @@ record MemberCommands(MemberOptions config, MemberSupervisor supervisor, Ensembl
             } else if (command.equals(DESCRIBE) && (member == config.id() || isMember(member))) {
                 return String.join("\n", ViewText.format(supervisor.describe()));
             }
-            // The leader sees only this member, which must not lend its rights to the caller.
+            // Check the caller's rights here. The leader sees the request as one of this member.
             Optional<String> refusal = supervisor.known().members().whyMayNotChange(member);
             if (refusal.isPresent()) {
                 changes.log()

@@ -222,13 +222,15 @@ public final class MemberOptions {
         return common;
     }
 
-    /** Returns the address of the member's clients. The name alone is not enough: staging often has the same. */
+    /**
+     * Returns the address of the member's clients. It has the hosts, because staging often shares the cluster's name.
+     */
     String address() {
         String hosts = pattern.isPresent() ? pattern.get().text() : String.join(",", new TreeSet<>(members.values()));
         return "cluster " + cluster + " at " + hosts;
     }
 
-    /** Returns whether the members can begin a cluster. Other ids arise only when members are added or removed. */
+    /** Returns whether the ids are 1 to n, with n at most 7, as a new cluster requires. */
     boolean namesInitialMembers() {
         return members.size() <= ZabConfig.MAX_VOTERS && Collections.max(members.keySet()) == members.size();
     }
@@ -285,6 +287,7 @@ public final class MemberOptions {
         return pattern.map(AddressPattern::observers).orElse(Map.of());
     }
 
+    /** Returns whether this member is beyond the pattern's voters, and so asks to be added as an observer. */
     boolean joinsByItself() {
         return pattern.filter(all -> id > all.voters()).isPresent();
     }

@@ -27,13 +27,17 @@ import java.util.stream.Stream;
 /**
  * Builds {@link MemberOptions} from named settings, which come from a properties file, environment variables or a
  * framework. A refusal names the wrong setting.
+ *
+ * <p>The members are either listed ({@code member.1}, …) or derived from one address pattern, as for the pods of a
+ * StatefulSet. Reading a setting consumes it, and leftovers are refused. Several steps call {@code build()} and drop
+ * the result: that validates the value just set, so that the error can name its key.
  */
 final class MemberProperties {
 
     private static final int VOTERS = 3;
     private static final Duration OBSERVER_TIMEOUT = Duration.ofMinutes(5);
 
-    /** The cluster's DNS and the JVM may each keep the former address of a pod for 30 seconds. */
+    /** A pod waits for its name to resolve. DNS and the JVM may each keep its former address for 30 seconds. */
     private static final Duration START_TIMEOUT_OF_PODS = Duration.ofMinutes(2);
 
     private final Settings settings;

@@ -26,8 +26,10 @@ import org.slf4j.Logger;
 
 /**
  * Supervises an {@link EnsembleMember}, one member of an ensemble in several processes. It decides whether the member
- * may begin a new cluster, and publishes its status, its readiness and its view of the others. The ensemble's loop
- * updates it, and any thread reads it.
+ * may begin a new cluster, and publishes its status, its readiness and its view of the others.
+ *
+ * <p>The ensemble's loop calls {@link #onRound} and {@link #update}, and owns the plain fields. Any thread may read the
+ * volatile ones. The lock guards {@code over}, and wakes the callers of {@link #awaitServing}.
  */
 final class MemberSupervisor extends Host.Supervisor {
 
@@ -71,6 +73,7 @@ final class MemberSupervisor extends Host.Supervisor {
     private int ticksSinceReport;
     private int leaderlessTicks;
     private List<String> mistakes = List.of();
+    // At the last check, how often others had refused this member because another process has its id.
     private long refusedAsTwin;
 
     /**
@@ -258,8 +261,8 @@ final class MemberSupervisor extends Host.Supervisor {
     }
 
     /**
-     * A member that has been started but has no record has nothing to lose, unless it has lost it: so those that begin
-     * a cluster together may begin one after another.
+     * Returns the answer to members that want to begin a cluster. A voter without records still answers NEW, so that
+     * the founders need not start at the same moment. Without a vote it may have lost data, and answers UNKNOWN.
      */
     private BootstrapStatus bootstrapStatusOf(Member member) {
         if (member.lifecycle() == Lifecycle.RECOVERING) {
@@ -280,9 +283,7 @@ final class MemberSupervisor extends Host.Supervisor {
         }
     }
 
-    /**
-     * Counts the ticks without a leader and logs what is missing, because members without a quorum would wait silently.
-     */
+    /** Counts the ticks without a leader, and logs what is missing. Otherwise the member would wait silently. */
     private void waitForLeader(Member member) {
         boolean isLeaderless = member.lifecycle() == Lifecycle.RUNNING && member.leader() == 0;
         leaderlessTicks = isLeaderless ? leaderlessTicks + 1 : 0;
@@ -292,8 +293,8 @@ final class MemberSupervisor extends Host.Supervisor {
         if (leaderlessTicks % LEADERLESS_WARNING_TICKS == 0) {
             long refused = network.get().refusedAsTwin();
             if (leaderlessTicks > LEADERLESS_WARNING_TICKS && refused > refusedAsTwin) {
-                // If the other process had died, its connections would have ended by now. This one must not wait for
-                // its next restart to take its place.
+                // The refusals persist, so the other process is alive. Halt, or this one would take its place as soon
+                // as that one restarts.
                 member.halt("another process runs as member " + config.id() + " of cluster " + config.cluster()
                         + "; give this one an id of its own, or stop the other and start this one again");
             }
@@ -305,10 +306,7 @@ final class MemberSupervisor extends Host.Supervisor {
         return member.mayVote() || member.logEnd() > 0;
     }
 
-    /**
-     * Returns the members. Without a leader, the member has not applied its log, which may have a later list than its
-     * state.
-     */
+    /** Returns the members. While not serving, it prefers the log's last list, which may not be applied yet. */
     private MemberList membersOf(Member member) {
         MemberList applied = member.state().roster().members();
         MemberList list = member.isServing() ? applied : addresses.latest();

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 
 /**
  * Turns the security in a member's options, a shared key or certificates, into what its connections use. It refuses an
- * address that other machines can reach without TLS, unless the options allow that. The files are read when the member
- * starts.
+ * address that other machines can reach without TLS, unless the options allow that. Call {@link #open}, which reads the
+ * files, before the first connection. Thread-safe.
  */
 final class PeerTrust {
 
@@ -100,9 +100,9 @@ final class PeerTrust {
     }
 
     /**
-     * Returns the name in the certificate of a member: that of this configuration, or one that an operator has given
-     * earlier, or else the host of its address. The others may have configurations without this member. Empty without
-     * certificates.
+     * Returns the name that a member's certificate must have, or an empty string without TLS. The first of these
+     * applies: the pattern's shared identity, the configured principal, a recorded name that differs from the recorded
+     * host, and the host of the new address. The ensemble records it for members whose configuration lacks it.
      */
     String identityOf(int member, PeerAddress address, MemberList.Entry recorded) {
         if (!(config.security() instanceof MemberSecurity.MutualTls tls)) {
@@ -123,7 +123,7 @@ final class PeerTrust {
         try {
             return address.isLoopback();
         } catch (UnknownHostException e) {
-            // A name that means nothing now may come to mean another machine.
+            // A name that does not resolve now may later resolve to another machine.
             return false;
         }
     }

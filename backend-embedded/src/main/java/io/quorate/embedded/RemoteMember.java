@@ -113,6 +113,7 @@ public final class RemoteMember {
         }
     }
 
+    // Asks the configuration's own member first. A member cannot remove itself, so a removal skips it (except).
     private String ask(String command, int except, Duration timeout) {
         CommandCalls calls = new CommandCalls(settings());
         List<Integer> members = new ArrayList<>(new TreeSet<>(config.members().keySet()));
@@ -134,11 +135,12 @@ public final class RemoteMember {
         PeerTrust trust = new PeerTrust(config, random, Environment.PLAIN.wallMillis(config.id()));
         trust.open();
         AddressBook addresses = new AddressBook(config.addresses());
-        // The configuration may already name the member that is to be added.
+        // Claim no list of members, so that the handshake succeeds even if the configuration names the new one.
         addresses.beginWith(List.of());
         return new TcpSettings(
                 EnsembleMember.clusterId(config.cluster()),
                 config.id(),
+                // The handshake demands a positive incarnation, and any will do.
                 1 + (random.nextLong() >>> 2),
                 new PeerAddress("localhost", 0),
                 addresses,

@@ -38,7 +38,11 @@ import org.slf4j.Logger;
 
 /**
  * Writes the backups of a member on a thread of its own, as any client could. The names of the files have their times,
- * so a restart neither skips a backup nor adds one. Thread-safe.
+ * so a restart neither skips a backup nor adds one.
+ *
+ * <p>After each backup it deletes the oldest ones, with two exceptions. It keeps the newest backup with data while new
+ * ones are empty. If the revision has gone back, the cluster has lost data, and it renames all older backups so that
+ * they stay for good. Only its own thread may call {@link #runIfDue}; the rest is thread-safe.
  */
 final class ScheduledBackups {
 
@@ -131,7 +135,7 @@ final class ScheduledBackups {
         }
     }
 
-    /** A time in the future does not count, because the clock was set back. */
+    /** Returns whether {@code since} is less than {@code time} ago. A future time means that the clock was set back. */
     private static boolean isWithin(Optional<Instant> since, Duration time, Instant now) {
         return since.filter(then -> !now.isBefore(then) && now.isBefore(then.plus(time)))
                 .isPresent();
@@ -170,7 +174,7 @@ final class ScheduledBackups {
         }
     }
 
-    /** A backup of data that has moved would look fresh. The other namespaces still need theirs. */
+    /** Refuses each doubt, so that outdated data does not look fresh, unless only some namespaces have moved away. */
     private boolean accepts(Doubt doubt, String finding) {
         if (doubt != Doubt.CLOSED_PART) {
             throw new TransferRefusedException(
@@ -205,7 +209,7 @@ final class ScheduledBackups {
                 schedule.directory());
     }
 
-    /** A cluster that has lost its data and begun again must not delete the backups of that data. */
+    /** Returns whether the new backup supersedes an old one. A smaller revision means that data was lost. */
     private static boolean isReplacedBy(BackupSummary written, Path old) throws IOException, InterruptedException {
         try {
             return Backups.check(old).revision() <= written.revision();

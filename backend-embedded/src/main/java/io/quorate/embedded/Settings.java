@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a member from a file, from environment variables, or from a framework. Reading a setting removes it,
  * so that unused ones can be reported at the end. A refusal names the key as the user has spelled it, the valid values,
- * and the value unless it is a secret.
+ * and the value unless it is a secret. Not thread-safe.
  */
 final class Settings {
 
@@ -110,6 +110,7 @@ final class Settings {
         return settings.checked();
     }
 
+    /** Returns the canonical key for a spelling without its prefix, such as {@code TLS_KEY} or {@code ID}. */
     private static String keyOf(String spelling) {
         String plain = spelling.replaceAll("[._-]", "").toLowerCase(Locale.ROOT);
         Matcher numbered = NUMBERED.matcher(plain);
@@ -222,6 +223,7 @@ final class Settings {
     Optional<Duration> time(String key, Consumer<Duration> check) {
         return optional(key).map(value -> {
             try {
+                // Forms such as 1m30s or 0.5s become ISO 8601 with this prefix.
                 Duration time = Durations.parse(value.matches("(?i)(-?[0-9.]+[hms])+") ? "PT" + value : value);
                 check.accept(time);
                 return time;

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  *
  * <p>The port listens on the loopback interface only. Each member has a port number of its own, which it keeps when it
  * is stopped and started again. Access lists bind the clients of the port, but not the other clients of this ensemble.
- * {@link ZooKeeperPortOptions} can confine the clients of the port to a part of the tree.
+ * {@link ZooKeeperPortOptions} can confine the clients of the port to a part of the tree. Thread-safe.
  */
 @Incubating
 public final class ZooKeeperPort implements AutoCloseable {

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * throws: {@link CorruptStorageException} at the first sign of damage, {@link EnsembleMismatchException} if the files
  * belong to another member, and {@link UnknownFormatException} if their format is unknown. {@link Recovery} then makes
  * the repairs.
+ *
+ * <p>Call {@link #checkNotInvalidated}, {@link #readMeta} and, unless the directory {@link #isEmpty},
+ * {@link #readHistory}, in this order and on one thread. They fill the fields. A change of several files is
+ * <i>announced</i> in the meta value before it begins, so that a crash in the middle does not look like damage.
  */
 final class Examination implements Closeable {
     private static final int MAX_REASON = 1024;
@@ -190,7 +194,7 @@ final class Examination implements Closeable {
         }
     }
 
-    /** Returns the last index that an announced truncation keeps, or a very large number. */
+    /** Returns the last index that an announced truncation keeps, or a maximum to which callers can still add 1. */
     private long limitOfTruncation() {
         UnfinishedChange unfinished = meta().unfinished();
         return unfinished.kind() == UnfinishedChange.Kind.TRUNCATION ? unfinished.index() : Long.MAX_VALUE - 1;

@@ -9,7 +9,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the records of one segment. The package comment describes the layout.
+ * Encodes the records of one segment, a file of the log. A record has a prefix of four ints: the length of fields and
+ * body, their checksum, the number of sectors that are all zeros, and a checksum of these three. The fields of
+ * {@link Stored} and the body follow, padded with zeros to {@value #ALIGNMENT} bytes. Recovery takes a record with more
+ * zero sectors than its prefix says for an interrupted write.
  *
  * <p>The identity of the segment is part of both checksums. So a block in the wrong segment, or client data that
  * imitates a record, is never accepted. Not thread-safe.
@@ -74,7 +77,7 @@ final class LogRecordCodec {
         }
         out.putInt(start, length);
         out.putInt(start + 4, crcOf(out, start + PREFIX, length));
-        // The first sector does not count, so the prefix itself may still be missing.
+        // The count skips the first sector, so it does not matter that the prefix is not complete yet.
         out.putInt(start + 8, Sectors.zeroSectors(out, start, offset, PREFIX + length));
         out.putInt(start + CHECKED_PREFIX, crcOf(out, start, CHECKED_PREFIX));
     }

@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Examines the data directory of a stopped member, and salvages a damaged one. The command {@code quorate log} uses
- * only this class of the storage.
+ * only this class of the storage. A run blocks on the disk, and locks the directory against members.
  */
 public final class LogTool {
 
@@ -132,6 +132,7 @@ public final class LogTool {
                 results.add(lookAtMember(verb, directory.resolve(name), started));
             }
         }
+        // Only the initial OK is there, so no member was found.
         if (results.size() == 1) {
             say("OK: no member has used this directory yet");
         }

@@ -33,7 +33,7 @@ import org.slf4j.Logger;
  * All data that a member keeps on disk: its {@linkplain #log log}, its {@linkplain #meta meta value} and its snapshots.
  *
  * <p><b>Threads.</b> Only one thread, the storage thread, may call the methods, which may block on the disk. Do not
- * interrupt it. Any thread may call {@link #meta}, {@link #newestSnapshot}, {@link #verify} and
+ * interrupt it. Any thread may call {@link #meta}, {@link #newestSnapshot}, {@link #verify}, {@link #verifyKept} and
  * {@link #open(SnapshotInfo)}, and fill a {@link SnapshotFileWriter}.
  *
  * <p><b>Completion.</b> When a method returns, its effect is durable. The only exception is
@@ -233,6 +233,7 @@ public final class MemberStorage implements Closeable {
         if (newEnd.equals(oldEnd)) {
             return oldEnd;
         }
+        // Announce the cut first. Otherwise recovery would take a half-finished one for damage.
         write(meta().withLog(index, new UnfinishedChange(UnfinishedChange.Kind.TRUNCATION, index)));
         failStop.run("truncating the log to record " + index, () -> log.cut(newEnd));
         write(meta().withLog(index, UnfinishedChange.NOTHING));
@@ -440,10 +441,7 @@ public final class MemberStorage implements Closeable {
         return snapshots().size() + log.segmentCount();
     }
 
-    /**
-     * Returns whether the last measured space is so short that the storage should keep only the files that a restart
-     * needs.
-     */
+    /** Returns whether space is so short that the storage keeps only the files that a restart needs. */
     public boolean isTight() {
         return space.isTight(snapshots.newestBytes());
     }
@@ -457,7 +455,7 @@ public final class MemberStorage implements Closeable {
      */
     public long prepareCompaction() {
         long step = config.limits().preallocationBytes();
-        // While the member takes writes, it writes at most two bytes of snapshots for each byte of the log.
+        // Unless the space is low, wait for half a snapshot's size of log, which bounds the cost of snapshots.
         long worthwhile = space.isLow() ? 2 * step : Math.max(4 * step, snapshots.newestBytes() / 2);
         if (log.completeBytesAfter(snapshots.newestIndex()) < worthwhile) {
             failStop.run("beginning a segment", () -> log.completeSegmentOf(worthwhile));
@@ -465,7 +463,7 @@ public final class MemberStorage implements Closeable {
         return log.completeBytesAfter(snapshots.newestIndex()) < worthwhile ? Long.MAX_VALUE : log.lastCompleteIndex();
     }
 
-    /** Measures the free space, which is unknown if the query fails. Only one thread may call this. */
+    /** Measures the free space, which is unknown if the query fails. */
     public FreeSpace measureSpace() {
         try {
             long bytes = disk.usableSpace();

@@ -9,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The facts that a member stores in addition to its history. Immutable. A value from the storage is durable.
+ * The facts that a member stores in addition to its history. Immutable. A value from the storage is durable. It is kept
+ * twice, in two files of one sector each, the <i>slots</i>.
  *
  * @param sequence the number of this value. The slot with the larger one is newer.
  * @param boots the number of starts in this incarnation

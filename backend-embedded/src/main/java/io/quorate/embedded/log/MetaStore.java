@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * The two slots of a member's {@link Meta}.
  *
  * <p>An update makes one slot durable, and then the other. So each slot alone is sufficient when the update has
- * returned, and later damage to one of them cannot revoke a promise.
+ * returned, and later damage to one of them cannot revoke a promise. A slot is a file of one sector. Only the storage's
+ * thread may write.
  */
 final class MetaStore {
     private final Disk disk;
@@ -42,6 +43,7 @@ final class MetaStore {
             if (meta != null && (newest == null || meta.sequence() > newest.sequence())) {
                 newest = meta;
             }
+            // An empty or zeroed slot is no damage: a crash interrupted its first write.
             if (meta == null && (sector == null || !Sectors.isZero(sector, 0, sector.limit()))) {
                 damaged++;
             }
@@ -61,7 +63,7 @@ final class MetaStore {
         }
     }
 
-    /** Creates a new value durable, and then current. */
+    /** Writes a value with the next sequence number to both slots, and only then makes it current. */
     void write(Meta meta) throws IOException {
         Meta next = meta.next();
         ByteBuffer sector = next.encode();

@@ -21,7 +21,8 @@ import org.slf4j.Logger;
  * Opens a data directory: examines it, completes what a crash left unfinished, and proves that the rest is durable.
  *
  * <p>It changes nothing before it has read everything and found it intact. It then writes and forces all data that it
- * relies on again, because the page cache may contain more than the disk.
+ * relies on again, because the page cache may contain more than the disk. An instance serves one call of
+ * {@link #recover}.
  */
 final class Recovery {
     private static final Logger LOG = EscapingLogger.of(Recovery.class);
@@ -115,8 +116,8 @@ final class Recovery {
         MetaStore metaStore = new MetaStore(disk, found.meta());
         boolean hasSegment = found.names.stream().anyMatch(Names::isSegment);
         if (!hasSegment || found.meta().unfinished().kind() != UnfinishedChange.Kind.NONE) {
-            // The slots may only be in the page cache. They must be durable before this recovery acts on an
-            // announcement, and before there is a segment.
+            // The slots may only be in the page cache. Force them before completing the truncation or installation that
+            // they announce, and before creating a segment, which without them would count as damage.
             metaStore.write(found.meta());
         }
         deleteLeftovers();
@@ -170,6 +171,7 @@ final class Recovery {
         // Do this even if the tail looks clean, because an earlier recovery may have failed to make its zeros durable.
         last.clearTail();
         last.rewriteLastBatch();
+        // The examination skips the tail only if an announced truncation ends there.
         if (tail == null) {
             repaired("completed the truncation to record " + unfinished.index());
         } else if (tail.kind() == TailInspection.Kind.TORN) {

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Saves the intact part of a damaged data directory: the snapshot and the following records that reach furthest.
  *
  * <p>It writes them again under a new incarnation, and keeps the old files under other names. The result may lack
- * acknowledged records, and is therefore marked as {@link VotingStatus#SALVAGED}.
+ * acknowledged records, and is therefore marked as {@link VotingStatus#SALVAGED}. The incarnation is the number by
+ * which the ensemble tells a member's disks apart. The new files are <i>staged</i> under temporary names until all are
+ * complete. The caller holds the directory's lock.
  */
 final class Salvage {
     private static final int COPY_BYTES = 1 << 20;
@@ -104,7 +106,7 @@ final class Salvage {
         }
     }
 
-    /** Fails if another user, or a process with fewer open files, could read the file. */
+    /** Rethrows a failure to open a file, such as a missing permission. That file may be intact. */
     private static void checkIsDamage(Exception e) throws IOException {
         if (e instanceof IOException refusal && CorruptStorageException.isNotOpened(refusal)) {
             throw refusal;

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code end} is the end of the records. After {@code used}, the file contains only zeros. {@code size} is the
  * length that is durably allocated. {@code end ≤ used ≤ size}.
+ *
+ * <p>After {@link #open}, call {@link #scan} to find the records. To append, call {@link #reserve}, {@link #encode} and
+ * {@link #write} in this order, and force the file. Not thread-safe.
  */
 final class Segment implements Closeable {
     /** The longest write of recovery and preallocation. */
@@ -36,6 +39,7 @@ final class Segment implements Closeable {
     private long used;
     private long end = Sectors.SIZE;
     private LogPoint last;
+    // The index that was durable when the last scanned record was written.
     private long lastDurable;
 
     private Segment(String name, SegmentHeader header, DiskFile file, LogRecordCodec codec) {

@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether the bytes after the last good record of a segment are empty, a torn write, or damage.
  *
- * <p>The proof of a torn write is a missing sector, that is, one with the preallocated zeros where the record had other
- * content. In addition, no later record may have been written after an fsync that covered the torn one. Everything else
- * is damage. The package comment explains why.
+ * <p>A <i>torn</i> write is one that a crash interrupted before its fsync, so it was never acknowledged and may be
+ * dropped. Its proof is a missing sector, that is, one with the preallocated zeros where the record had other content.
+ * In addition, no later record may have been written after an fsync that covered the torn one. Everything else is
+ * damage. Scan the segment before {@link #inspect}.
  */
 final class TailInspection {
 

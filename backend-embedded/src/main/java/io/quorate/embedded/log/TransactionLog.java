@@ -21,6 +21,8 @@ import java.util.List;
  * separate calls, so that one fsync serves several appends.
  */
 public final class TransactionLog {
+
+    /** The size of the buffer that collects encoded records for one write. */
     private static final int PENDING = 1 << 20;
 
     private final Disk disk;
@@ -125,7 +127,7 @@ public final class TransactionLog {
             tail().encode(record, durable.index(), pending);
         } finally {
             if (tail().end() == end) {
-                // Memory is short. Later writes must not contain a part of this record.
+                // Encoding failed, as when memory is short. Remove the partial record from the buffer.
                 pending.position(start);
             }
         }
@@ -157,7 +159,7 @@ public final class TransactionLog {
 
     private void roll() throws IOException {
         writePending();
-        // Recovery looks for a torn write only in the last segment.
+        // Force this segment before the next exists: recovery accepts an interrupted write only in the last one.
         tail().file.force(false);
         durable = end();
         segments.add(Segment.create(disk, new SegmentHeader(meta.current().identity(), end()), limits));
@@ -279,10 +281,7 @@ public final class TransactionLog {
         durable = end();
     }
 
-    /**
-     * Deletes the segments whose records are not above an index. It deletes the oldest first, so that a crash leaves no
-     * gap.
-     */
+    /** Deletes the segments that end at or before an index, oldest first, so that a crash leaves no gap. */
     void purge(long upTo) throws IOException {
         while (segments.size() > 1 && segments.get(1).firstIndex() <= upTo + 1) {
             delete(segments.remove(0));

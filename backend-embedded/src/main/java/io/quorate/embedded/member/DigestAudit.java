@@ -14,13 +14,15 @@ import java.util.function.Supplier;
  *
  * <p>Members that have applied the same records have the same digest, or one of them is wrong and must stop. The digest
  * of a quorum of voters is right, whether the leader is part of it or not; members that do not vote decide nothing. If
- * members differ and no quorum agrees for a while, because too few members run, the members that differ from the leader
- * stop, and keep their data. Confined to the member's thread.
+ * members differ and no quorum agrees within {@value #TIMEOUT_TICKS} ticks, because too few members run, the members
+ * that differ from the leader stop, and keep their data. Confined to the member's thread.
  */
 final class DigestAudit {
 
     static final int INTERVAL = 1_000;
     static final int TIMEOUT_TICKS = 20;
+
+    /** How many indexes are tracked at a time. The oldest tally is dropped. */
     private static final int REMEMBERED = 16;
 
     /** The digests at one index. */

@@ -72,7 +72,7 @@ final class DiskGuard {
                     new Appending(generation, records.get(records.size() - 1).index(), weight));
         }
 
-        /** Records are durable; those of an earlier role were appended before. */
+        /** Removes the durable records. The store keeps its order, so those of earlier roles are durable, too. */
         void appended(StorageCompletion.Appended done) {
             while (!appending.isEmpty() && isCovered(appending.element(), done)) {
                 bytes -= appending.remove().bytes();
@@ -97,7 +97,7 @@ final class DiskGuard {
     private final MemberStore store;
     final Backlog backlog;
 
-    /** The followers that have no room, and for how many ticks that is true unless they say so again. */
+    /** The followers that have reported low disk space, each with the ticks until its report expires. */
     private final Map<Integer, Integer> lowFollowers = new TreeMap<>();
 
     /** The ticks for which this member has led without room on its own disk. */
@@ -205,6 +205,7 @@ final class DiskGuard {
     /** Leaves the leader if more records wait for the disk than memory allows. */
     void limitBacklog() {
         if (behind) {
+            // The member has left because of its backlog. It has caught up when that is empty and it serves again.
             behind = backlog.bytes() > 0 || !member.isServing();
         } else if (backlog.isFull() && member.isServing() && member.role() == RoleName.FOLLOWING) {
             behind = true;
@@ -228,7 +229,7 @@ final class DiskGuard {
         }
         if (othersSuffice) {
             lowFollowers.keySet().forEach(id -> member.serving().sendTo(id, new PeerMessage.StandAside()));
-            // By then every follower has said whether it has room.
+            // Wait until every follower with little space has reported, so that none of them takes over.
             if (lowTicks > NOTICE_TICKS) {
                 member.add(new Event.HandOver(withoutRoom));
             }

@@ -22,6 +22,7 @@ final class DiskWatch {
     private static final long MEASURE_MILLIS = 250;
     private static final long IDLE_MEASURE_MILLIS = 1_000;
     private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(MEASURE_MILLIS);
+    // How long the disk counts as slow after a slow operation, and the shortest time between two warnings.
     private static final long REMEMBER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final int member;
@@ -51,7 +52,7 @@ final class DiskWatch {
 
     // ---- on the storage's thread
 
-    /** Records have been taken, to be made durable. */
+    /** Starts timing a write. {@link #end} or {@link #full} stops it. */
     void begin() {
         busySince = nanoTime.getAsLong();
         busy = true;
@@ -135,8 +136,7 @@ final class DiskWatch {
     // ---- on any thread
 
     StoreHealth health() {
-        // In this order: if the time were read first, an operation that begins in between would get the start time of
-        // the last one.
+        // Read busy before busySince. Otherwise a new operation could get the previous start time, and seem stalled.
         boolean under = busy;
         long since = busySince;
         long now = nanoTime.getAsLong();

@@ -144,10 +144,7 @@ class DurableRecovery {
         return new MemberStore.Recovered(found.outline().state(), state, records, found.damage());
     }
 
-    /**
-     * Adds the members with which the ensemble began, unless the roster names others. The configuration may have the
-     * present ones.
-     */
+    /** Fills in the initial members if the log never changed them, and the configuration names another number. */
     Roster complete(Roster roster) {
         if (!roster.members().members().isEmpty() || ensemble.initialMembers() == ensemble.countedMembers()) {
             return roster;
@@ -182,7 +179,9 @@ class DurableRecovery {
         return MemberList.of(record.payload()).voters().equals(Set.of(member));
     }
 
-    /** Notes the same for a received snapshot. */
+    /**
+     * Notes outside the log whether a received snapshot changes the members or the format. Call it before installing.
+     */
     void note(MemberStorage storage, Roster roster) throws IOException {
         if (!roster.members().members().isEmpty()) {
             ensemble.noteMembersChanged();

@@ -32,9 +32,10 @@ import org.slf4j.Logger;
  * Keeps a member's data in a directory.
  *
  * <p>It has no thread of its own. Its {@link Runner} calls {@link #take} and {@link #perform} alternately. Each round
- * takes all waiting tasks, appends their records, makes them durable by one fsync, and then reports them. Other threads
- * write snapshots and read them back, so that appends need not wait. After a failure the store writes nothing more:
- * only recovery at the next start can find out which records are durable.
+ * takes all waiting tasks, appends their records, makes them durable by one fsync, and then reports them. The methods
+ * of {@link MemberStore} only queue tasks. Other threads write snapshots and read them back (<i>beside</i> the
+ * storage's thread), so that appends need not wait. After a failure the store writes nothing more: only recovery at the
+ * next start can find out which records are durable.
  */
 final class DurableStore implements MemberStore {
 
@@ -108,6 +109,7 @@ final class DurableStore implements MemberStore {
 
     // Confined to the storage's thread.
     private final ArrayDeque<Task> taken = new ArrayDeque<>();
+    // Whether the first taken task found the disk full, and is to be repeated.
     private boolean waiting;
     private @Nullable MemberStorage storage;
     private Outline outline = new Outline(EpochPromise.NONE, LogPoint.GENESIS, 0);
@@ -116,7 +118,7 @@ final class DurableStore implements MemberStore {
     /** The member's own snapshot, from its first part until it is published or abandoned. */
     private @Nullable SnapshotFileWriter own;
 
-    /** A snapshot whose parts were deleted before the member knew. Its next part must not begin a new file. */
+    /** A snapshot that was deleted without the member knowing yet. Its next part must not begin a new file. */
     private @Nullable SnapshotInfo discarded;
 
     /** The failure that has not been reported to the member yet. */
@@ -322,10 +324,7 @@ final class DurableStore implements MemberStore {
         }
     }
 
-    /**
-     * Deletes the unpublished snapshot, if there is one. The member learns of that in answer to its present or next
-     * part.
-     */
+    /** Deletes the unpublished snapshot, if any. The member learns of that in answer to its next or current part. */
     private void discardOwn() throws InterruptedIOException {
         SnapshotFileWriter writer = own;
         if (writer == null) {
@@ -357,7 +356,9 @@ final class DurableStore implements MemberStore {
         purgeBeside(open);
     }
 
-    /** Deletes old snapshots and segments: only what could be read back makes older files superfluous. */
+    /**
+     * Deletes old snapshots and segments: first the newer snapshots are read back, to prove that they can replace them.
+     */
     private void purgeBeside(MemberStorage open) {
         try {
             runner.beside(() -> {
@@ -552,6 +553,7 @@ final class DurableStore implements MemberStore {
                         : records);
     }
 
+    /** Reports only the last append of each generation, because a completion covers all earlier records. */
     private void report(List<Append> appends) {
         for (int i = 0; i < appends.size(); i++) {
             Append append = appends.get(i);

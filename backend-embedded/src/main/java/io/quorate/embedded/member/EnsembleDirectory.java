@@ -39,10 +39,7 @@ public final class EnsembleDirectory implements Closeable {
     /** The name of an empty file. It exists once the log has another list of members than the ensemble began with. */
     private static final String CHANGED = "members-changed";
 
-    /**
-     * The prefix of an empty file. It exists once the log has made the member whose id follows the only voter, until
-     * another one votes.
-     */
+    /** The prefix of an empty file that exists while the member whose id follows is the only voter. */
     private static final String ALONE = "votes-alone-";
 
     /** Contains the index at which the last recovery of the cluster began. Without it, there was none. */
@@ -156,7 +153,7 @@ public final class EnsembleDirectory implements Closeable {
 
     private Claimed claim() throws IOException {
         Disk disk = disks.ensemble();
-        // Also before the lock, whose files would be the first change of a directory that is another's.
+        // Check before locking too: locking creates files, and a foreign directory must stay untouched.
         check(disk);
         Closeable claim = disk.lock();
         try {
@@ -293,7 +290,7 @@ public final class EnsembleDirectory implements Closeable {
         return IntStream.rangeClosed(1, initialMembers()).boxed().toList();
     }
 
-    /** Returns how many members the protocol counts until the log names others; the directory must be open. */
+    /** Returns how many members the protocol counts until the log names others. The directory must be open. */
     int countedMembers() {
         return use == Use.ONE_MEMBER ? initialMembers() : members;
     }
@@ -483,6 +480,7 @@ public final class EnsembleDirectory implements Closeable {
         noteStarted(id);
         noteMembersChanged();
         noteOnlyVoter(id, true);
+        // Remove RECOVERING last. After a crash before that, the directory refuses to start.
         mark(OUTDATED, false);
         mark(RECOVERING, false);
     }

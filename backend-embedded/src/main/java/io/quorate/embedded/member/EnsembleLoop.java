@@ -17,7 +17,7 @@ import org.slf4j.Logger;
  * <p>The thread that holds the loop's lock does the work. A thread that has made work and waits for the outcome
  * {@linkplain #help helps}: if the lock is free, it does all waiting work, also that of others, and wakes no other
  * thread (Hendler, Incze, Shavit, Tzafrir: "Flat Combining and the Synchronization-Parallelism Tradeoff", SPAA 2010). A
- * thread that does not wait {@linkplain #wakeUp wakes} the loop's thread, which also lets the time pass.
+ * thread that does not wait {@linkplain #wakeUp wakes} the loop's thread, which also runs the ticks and timers.
  *
  * <p>A thread that is about to make more work {@linkplain #promiseHelp promises} to help afterwards. Until then the
  * work gathers, and one running thread does all of it, instead of a thread that is woken for each piece. A promise
@@ -26,7 +26,10 @@ import org.slf4j.Logger;
  * <p>No work is lost between them: a thread signals after it has made work, and the lock holder checks for a signal
  * after unlocking.
  *
- * <p>The loop does not catch up on missed ticks. Time in which the members could not act proves nothing.
+ * <p>The loop does not catch up on missed ticks. Otherwise, after a pause of this process, the members would take each
+ * other for silent.
+ *
+ * <p>Thread-safe.
  */
 public final class EnsembleLoop implements Runnable, Driving {
 
@@ -41,10 +44,7 @@ public final class EnsembleLoop implements Runnable, Driving {
     /** How long the thread leaves background work to helpers. */
     private static final long BACKGROUND_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /**
-     * How much earlier than the thread's next wake-up a timer must be due to wake the thread. Two readings of the clock
-     * always differ.
-     */
+    /** A timer wakes the thread only if it is due this much earlier. Two readings of the clock always differ. */
     private static final long TIMER_SLACK_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     /** How long other threads rely on a promise to help. */
@@ -305,7 +305,7 @@ public final class EnsembleLoop implements Runnable, Driving {
     public void run() {
         while (true) {
             long pause = Long.MAX_VALUE;
-            // The lock holder also lets the time pass. Waiting for the lock would hold up all helpers.
+            // A helper that holds the lock also runs the ticks. Waiting for the lock would hold up all helpers.
             if (driving.tryLock()) {
                 try {
                     drive(ROUNDS_PER_LOOK, true);
@@ -328,13 +328,15 @@ public final class EnsembleLoop implements Runnable, Driving {
         long now = monotonicNanos.getAsLong();
         long pause = Math.min(wakesAt - now, atMost);
         if (signalled) {
-            // The lock holder checks again after unlocking, and a helper when it comes. This is in case neither does.
+            // The lock holder checks again after unlocking, and so does a promised helper. Sleep briefly in case
+            // neither does.
             pause = driving.isLocked() ? tickNanos / 4 : promisedUntil - now;
         }
         if (pause > 0) {
             LockSupport.parkNanos(work, pause);
         }
         asleep = false;
+        // Clear an interrupt, which would make every later park return at once.
         Thread.interrupted();
     }
 

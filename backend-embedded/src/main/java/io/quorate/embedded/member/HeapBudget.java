@@ -22,10 +22,7 @@ public record HeapBudget(long heapBytes) {
         return heapBytes / 8;
     }
 
-    /**
-     * Returns how much the connections of a ZooKeeper port may take together. One array must be able to hold half of
-     * it.
-     */
+    /** Returns the limit for all connections of a ZooKeeper port. One array must be able to hold half of it. */
     public long portBytes() {
         return Math.min(1L << 30, heapBytes / 8);
     }
@@ -40,24 +37,17 @@ public record HeapBudget(long heapBytes) {
         return heapBytes / 4096;
     }
 
-    /**
-     * Returns how many bytes a leader proposes at a time, if they are of several writes: each connection encodes them
-     * again.
-     */
+    /** Returns the size at which a leader ends a batch of proposals. Each connection encodes a copy of it. */
     long batchBytes() {
         return Math.min(MAX_BATCH_BYTES, heapBytes / 256);
     }
 
-    /**
-     * Returns how many bytes of records may wait for the disk; more than a leader proposes before they are committed.
-     */
+    /** Returns how many bytes of records may wait for the disk. It exceeds a leader's uncommitted proposals. */
     long backlogBytes() {
         return Math.min(MAX_QUEUE_BYTES, heapBytes / 8);
     }
 
-    /**
-     * Returns how many bytes of proposals may wait for a member that catches up; as many as its connection can queue.
-     */
+    /** Returns how many bytes of proposals may wait for a member that catches up, as in a connection's queue. */
     long heldBackBytes() {
         return Math.min(4 * MAX_QUEUE_BYTES, heapBytes / 8);
     }

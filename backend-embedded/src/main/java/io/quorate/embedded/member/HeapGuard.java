@@ -26,9 +26,7 @@ final class HeapGuard {
     /** How much state this member can hold. */
     final long own;
 
-    /**
-     * The limits of other members: of all that have followed this one, or the smallest one that the leader reported.
-     */
+    /** On a leader, the limit of each member that has followed it. On a follower, the smallest limit of all. */
     private final Map<Integer, Long> others = new TreeMap<>();
 
     private PeerMessage.StateRoom smallest;
@@ -58,10 +56,7 @@ final class HeapGuard {
         maxProposedBytes = Math.min(member.settings.heap().queueBytes(), smallest.bytes() / 2);
     }
 
-    /**
-     * Returns how many bytes a leader may propose before they are committed: each member has to queue them for its
-     * disk.
-     */
+    /** Returns how many proposed bytes may be uncommitted. Each member has to queue them for its disk. */
     long maxProposedBytes() {
         return maxProposedBytes;
     }
@@ -70,6 +65,7 @@ final class HeapGuard {
         long before = smallest.bytes();
         others.put(id, bytes);
         changed();
+        // If the smallest limit is unchanged, only this follower may not know it yet.
         if (smallest.bytes() == before) {
             member.serving().sendTo(id, smallest);
         } else {

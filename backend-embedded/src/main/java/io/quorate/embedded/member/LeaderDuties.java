@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <i>round</i> is a heartbeat that a quorum acknowledges. It proves that this member still leads, which
  * linearizable reads and session renewals need. A <i>control</i> is a request without an operation number, such as
- * opening a session. A <i>port</i> is a member's listener for plain ZooKeeper clients.
+ * opening a session. A <i>port</i> is a member's listener for plain ZooKeeper clients. <i>Reaping</i> deletes empty
+ * containers and expired nodes.
  */
 final class LeaderDuties {
 
@@ -86,22 +87,19 @@ final class LeaderDuties {
     /** Whether the last request came from a port. */
     private boolean portsTurn;
 
-    /**
-     * The sessions whose signs of life are not noted yet. They share one reading of the clock, after their messages.
-     */
+    /** Sessions whose signs of life are not timed yet. One later reading of the clock serves all of them. */
     private long[] heard = new long[16];
 
     private int heardCount;
 
     private long lastTicket;
+    // The index that must be applied before the next reaping, so that the same nodes are not proposed twice.
     private long reapIndex;
 
     /** The last index that was applied at {@link #markedNanos}. */
     private long markedIndex;
 
-    /**
-     * The last index that was applied one interval before that. Containers that have been empty since then are removed.
-     */
+    /** The previous {@link #markedIndex}. Containers that have been empty since that index are reaped. */
     private long emptyIndex;
 
     private long markedNanos;
@@ -245,8 +243,7 @@ final class LeaderDuties {
     /** Handles the requests since the last call; returns whether there were any. */
     boolean run() {
         noteHeard();
-        // Before the leader has applied the records that it found in the log, it does not know which sessions there
-        // are.
+        // There is no validator until the leader has applied its whole log, and so knows all sessions.
         Validator current = validator();
         if (current == null) {
             return false;
@@ -460,7 +457,7 @@ final class LeaderDuties {
             expiry.closed(close.session());
             portRequests.closed(close.session());
         } else if (txn instanceof Txn.Reap removed && removed.changes().size() >= REAP_BATCH && takesWrites()) {
-            // More may wait than one tick after the other would remove.
+            // A full batch suggests that more nodes are due. One batch per tick might not keep up.
             reap();
         }
     }

@@ -146,6 +146,7 @@ final class Links {
         }
         held.bytes += message.weight();
         held.messages++;
+        // The message must follow the whole transfer, so it goes into a complete place after it.
         if (!held.places.getLast().isComplete) {
             reserve(connection).complete();
         }

@@ -22,10 +22,11 @@ import org.slf4j.Logger;
  *
  * <p>It has no thread of its own. <i>The member's thread</i> is whichever thread runs the ensemble's loop at the
  * moment. That thread calls {@link #runOnce} as long as it returns true, and again after each wake-up. It also calls
- * {@link #tick} once per tick of the protocol. The package comment shows the loop.
+ * {@link #tick} once per tick of the protocol. Only that thread may call any method, including the getters.
  */
 public final class Member {
 
+    /** How many ticks a stopping leader waits for its hand-over before it closes anyway. */
     private static final int STOP_TICKS = 100;
 
     private final Logger log;
@@ -173,7 +174,7 @@ public final class Member {
         return size;
     }
 
-    /** Notes a list in the log, committed or not: it may take one of its members to commit it. */
+    /** Passes a logged list to the transport even before its commit, which may need one of the new members. */
     void learn(MemberList list) {
         if (!list.members().isEmpty()) {
             transport.learn(list);
@@ -277,7 +278,10 @@ public final class Member {
 
     // ---- stepping
 
-    /** Handles the waiting input; returns whether there was any. */
+    /**
+     * Handles the waiting input; returns whether there was any. The protocol steps twice: first for the results of the
+     * storage and the messages, and then for the proposals that the sessions' requests have caused.
+     */
     public boolean runOnce() {
         if (lifecycle.isOver()) {
             return !released && inbox.drain();
@@ -362,6 +366,7 @@ public final class Member {
         } catch (RuntimeException | VirtualMachineError | LinkageError e) {
             fail(e);
         }
+        // The tick was only queued for the protocol. Handle it now, and send the heartbeats.
         runOnce(() -> {});
     }
 
@@ -448,7 +453,7 @@ public final class Member {
         }
     }
 
-    /** Stands aside or returns, after one of the reasons for that has changed. */
+    /** Stops following while the disk is short of space or a snapshot exceeds the heap, and resumes afterwards. */
     void reviewStandingAside() {
         add(new Event.StandAside(disk.standsAside() || protocol.receiver.isPausing()));
     }
@@ -458,7 +463,7 @@ public final class Member {
         protocol.disconnect(connection);
     }
 
-    /** Does the same, and logs the reason. */
+    /** Closes a connection if it is open, notifies the protocol, and logs the reason. */
     void disconnect(long connection, String reason) {
         if (links.memberAt(connection) != 0) {
             log.warn("member {} closed the connection to member {}: {}", id(), links.memberAt(connection), reason);

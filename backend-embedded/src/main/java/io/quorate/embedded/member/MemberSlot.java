@@ -74,9 +74,8 @@ public final class MemberSlot {
     }
 
     /**
-     * Returns a number for a new disk. It must differ from that of any other disk of the member, also if two machines
-     * were given the same time: so the member's incarnation, which is drawn at random where members have processes of
-     * their own, is a part of it.
+     * Returns a number for a new disk, which must differ from all other disks of the member. It combines the time with
+     * the low bits of the incarnation. Those are random for a member in its own process, so equal clocks do no harm.
      */
     private static long newDisk(MemberSettings settings) {
         long incarnation = settings.zab().incarnation() & ((1L << INCARNATION_BITS) - 1);

@@ -18,9 +18,10 @@ import java.util.function.Consumer;
  * <p>A {@code generation} identifies the protocol's present role. The completion repeats it, so that the protocol can
  * ignore completions from an earlier role.
  *
- * <p>Operations take effect in the order of the calls; no call blocks. One that finds no room waits for some, and those
- * behind it wait with it. None is ever dropped unless the storage fails, which it reports once, or is closed while it
- * waits for room.
+ * <p>The member's thread calls {@link #open} first and {@link #close} last. Operations take effect in the order of the
+ * calls, and report to the {@link Listener}; no call blocks. One that finds no room waits for some, and those behind it
+ * wait with it. None is ever dropped unless the storage fails, which it reports once, or is closed while it waits for
+ * room.
  */
 public interface MemberStore {
 

@@ -46,6 +46,7 @@ final class MemoryDisk implements MemberStore {
         parts.clear();
         long end = outline.end().index();
         List<LogRecord> records = end == snapshot.index() ? List.of() : log.batch(snapshot.index() + 1, end);
+        // Like a store on disk, begin the new run with a log that starts at the snapshot.
         log.compact(snapshot.index());
         outline.compacted(snapshot, snapshot);
         StateMachine state = snapshot.index() == 0 ? new StateMachine() : Replica.load(content, snapshot);

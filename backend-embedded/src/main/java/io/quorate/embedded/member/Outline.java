@@ -26,7 +26,7 @@ final class Outline {
     private final List<LogPoint> epochStarts = new ArrayList<>();
     private final long disk;
     private Roster rosterAtBase = Roster.EMPTY;
-    /** The records that change the roster: new disks and lists of members. */
+    /** The records after the base that change the roster. They stay separate, because a truncation may undo them. */
     private final List<LogRecord> rosterRecords = new ArrayList<>();
 
     /** Creates the outline of a storage with an empty log. */
@@ -80,7 +80,7 @@ final class Outline {
             }
         }
         if (!records.isEmpty()) {
-            // One point for all of them: each commit passes here.
+            // Create a point for the last record only: this runs for every commit.
             end = records.get(records.size() - 1).point();
         }
     }

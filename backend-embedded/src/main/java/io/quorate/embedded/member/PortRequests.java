@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PortRequests<R> {
 
-    /** Requests up to this weight still find room when larger ones do not. */
+    /** Only requests of at most so many bytes may use the last quarter of the queue. */
     private static final long SMALL_BYTES = 4096;
 
     private record Entry<R>(R request, long weight) {}
@@ -63,7 +63,7 @@ final class PortRequests<R> {
                 refused.put(batch.session(), batch.connection());
             }
         } else if (!(request instanceof Request.OpenSession)) {
-            // A client would take the refusal of a claim or of a close for the end of its session.
+            // Never refuse to resume or close a session: the client would conclude that the session has ended.
             return null;
         }
         return full ? new Result.LimitExceeded(LimitKind.WAITING_BYTES, 0, limit, bytes + weight) : null;

@@ -44,6 +44,7 @@ final class Protocol implements Effects, Transfers.Host {
     private long established;
 
     private List<Event> events = new ArrayList<>();
+    // The two lists swap at each step, so that effects can add events while the peer iterates over the others.
     private List<Event> handled = new ArrayList<>();
     private ZabPeer peer;
     private boolean running;
@@ -93,10 +94,7 @@ final class Protocol implements Effects, Transfers.Host {
         add(new Event.Tick());
     }
 
-    /**
-     * Handles all events in one step, so that what they cause shares messages and fsyncs; returns whether there were
-     * any.
-     */
+    /** Handles all events in one step, so that they share messages and fsyncs; returns whether there were any. */
     boolean stepAll() {
         if (!running || (events.isEmpty() && !peer.hasProposals())) {
             return false;
@@ -163,7 +161,7 @@ final class Protocol implements Effects, Transfers.Host {
 
     @Override
     public void protocolBroken(int other, String reason) {
-        // The same mistake is made with other numbers each time that the two have connected again.
+        // Ignore the numbers: after each reconnection the same violation recurs with other ones.
         String kind = other + reason.replaceAll("[0-9]+", "");
         if (logged.size() < MAX_LOGGED && logged.add(kind)) {
             log.warn(

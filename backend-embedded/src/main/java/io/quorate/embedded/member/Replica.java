@@ -110,10 +110,7 @@ final class Replica {
         return loaded;
     }
 
-    /**
-     * Returns whether the log begins behind a received snapshot that is not durable yet, so that the state is still the
-     * former one.
-     */
+    /** Returns whether a received snapshot is not durable yet. The log is then ahead of the state. */
     boolean isInstalling() {
         return installing != null;
     }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * only during the broadcast phase of an epoch.
  *
  * <p>A <i>round</i> is a heartbeat by which a quorum confirms that the leader still leads. Linearizable reads and
- * session renewals wait for one.
+ * session renewals wait for one. A <i>control</i> is a request without an operation number, such as opening a session.
  *
  * <p>The requests of a member reach the leader in their order, over one connection or, at the leader itself, by calls.
  * When the epoch ends, so does everything that depends on it: requests are not answered any more, and the sessions
@@ -121,6 +121,7 @@ public final class Serving {
     private final Map<Long, RoundRequest> rounds = new HashMap<>();
     private final Map<Long, Reply> controls = new HashMap<>();
     private final Map<Long, Consumer<String>> changes = new HashMap<>();
+    // A reply moves here from controls, keyed by log index, when the leader has proposed its request.
     private final Map<Long, Reply> controlsAt = new HashMap<>();
     private final PriorityQueue<Waiting> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiting::index));
 
@@ -543,7 +544,7 @@ public final class Serving {
         }
         if (isServing()) {
             watches.dispatch(index, txn.changes());
-            // Few transactions are controls, and each member looks for them.
+            // The map is mostly empty, and the check saves boxing the index.
             Reply control = controlsAt.isEmpty() ? null : controlsAt.remove(index);
             if (control != null) {
                 control.onReply(index, txn.result());

@@ -84,6 +84,7 @@ final class SessionExpiry {
      */
     boolean isGone(long session, long applied) {
         Heard heard = sessions.get(session);
+        // A session's id is the index that opened it. An unknown one above the applied index is still opening.
         return heard == null ? session <= applied : heard.over;
     }
 

@@ -38,9 +38,7 @@ final class SnapshotReceiver {
     private long bytes;
     private boolean isComplete;
 
-    /**
-     * The size of the messages that the protocol holds until the store has installed a snapshot or truncated the log.
-     */
+    /** The size of the messages that the protocol holds back while the store replaces or truncates the log. */
     private long heldBytes;
 
     private boolean isHolding;

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when a member takes a snapshot of its own state, and serializes it in small pieces between other work. The
  * pieces go to the store in parts of 2 MiB. A member with a disk therefore needs heap only for one part, and for the
- * nodes that change while the store writes it. Confined to the member's thread.
+ * nodes that change while the store writes it.
+ *
+ * <p>The member calls {@link #step} as background work. The store answers each part by {@link #partWritten},
+ * {@link #taken} or {@link #abandoned}, and writing pauses until then. Confined to the member's thread.
  */
 final class Snapshots {
 
@@ -32,7 +35,7 @@ final class Snapshots {
      */
     private static final int STATE_PER_LOG_BYTES = 2;
 
-    /** Of a long log between two snapshots, the member keeps only one part in so many. */
+    /** The log keeps at least this fraction (1/n) of the records between the last two snapshots. */
     private static final int PARTS_OF_LONG_LOG = 4;
 
     /** The heap of a record in the log without its payload: the object, an array header, and a slot in the list. */
@@ -44,7 +47,7 @@ final class Snapshots {
     /** How many records may have their decoded transaction at the same time. */
     private static final int MAX_DECODED = LeaderDuties.MAX_OUTSTANDING + Replica.DECODED_RECORDS;
 
-    /** How long to wait after the storage could not keep one. */
+    /** The pause after the store has abandoned a snapshot. */
     private static final int PAUSE_TICKS = 600;
 
     /** How many times faster the pause passes while the disk space is low, which only a snapshot may end. */
@@ -90,10 +93,7 @@ final class Snapshots {
         this.maxLogBytes = settings.heap().logBytes();
     }
 
-    /**
-     * Continues from a snapshot that was recovered or received and begins the log. A snapshot that is being written is
-     * dropped.
-     */
+    /** Continues from a recovered or received snapshot, and drops the one that is being written. */
     void restartFrom(LogPoint snapshot) {
         last = new Start(snapshot, 0, replica.state().totalBytes(), 0);
         logBase = snapshot.index();
@@ -106,7 +106,7 @@ final class Snapshots {
      */
     boolean step(boolean mayBegin) {
         if (replica.isInstalling()) {
-            // The log begins behind the received state already, and knows nothing of where this one stands.
+            // A received snapshot is about to replace the state, so a snapshot of the old state is useless.
             drop();
             return false;
         }
@@ -200,10 +200,7 @@ final class Snapshots {
                 || deleted > Math.max(PART_BYTES, state.totalBytes());
     }
 
-    /**
-     * Returns whether the disk probably has room. A snapshot that fills it would stop the log for a moment, and free
-     * nothing.
-     */
+    /** Returns whether the disk probably has room. A snapshot that fills it would only stall the log. */
     private boolean fits() {
         StateMachine state = replica.state();
         return state.totalBytes() - (long) NODE_OBJECT_BYTES * state.nodes() < space.freeBytes();

@@ -58,7 +58,7 @@ final class StorageThreads implements DurableStore.Runner {
         }
     }
 
-    /** Lets this thread run the member after the report, unless more tasks wait. */
+    /** Promises to run the member's loop after the report, unless more tasks wait. The report then wakes no thread. */
     @Override
     public void beforeReporting(boolean idle) {
         if (idle) {

@@ -64,6 +64,7 @@ public final class Survivor implements Closeable {
         this.wallMillis = wallMillis;
         this.cluster = directory.open();
         List<Integer> present = directory.startedMembers();
+        // Several members mean an ensemble in one process. Its most recent log continues as member 1.
         this.id = present.size() == 1 ? present.get(0) : 1;
         this.peers = directory.peers();
         this.isOutdated = directory.isMarkedOutdated();
@@ -99,7 +100,7 @@ public final class Survivor implements Closeable {
         }
     }
 
-    /** Opens the files of a member. Unless they are the only copy, it sets damaged ones aside. */
+    /** Opens the files of a member. Damage throws if {@code isOnlyCopy} is set; otherwise the files are set aside. */
     private MemberStorage storage(int member, boolean isOnlyCopy) throws IOException {
         return MemberStorage.open(
                 directory.disks.member(member),
@@ -204,6 +205,7 @@ public final class Survivor implements Closeable {
             SnapshotInfo info = new SnapshotInfo(new LogPoint(epoch, index, first.digest()), first.digest());
             try (SnapshotFileWriter file = storage.beginReceiving(info)) {
                 write(first, file);
+                // Mark the directory before the first change to the old data. It cannot start until endRecovery.
                 directory.beginRecovery(index);
                 storage.noteFormat(roster.format());
                 storage.accept(new EpochPromise(epoch, 0, 0, true));

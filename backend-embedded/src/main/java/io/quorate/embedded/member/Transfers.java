@@ -177,7 +177,7 @@ final class Transfers {
             receiver.contents.clear();
             return receiver.queued == 0;
         }
-        // The queues of dozens of observers would add up, so each one counts until it is short.
+        // An observer stays in the budget until its queue is nearly empty, because dozens of queues would add up.
         boolean isWritten = !receiver.isObserver || receiver.queued <= heap.transferBytes() / 128;
         if (isWritten && receiver.contents.element().isSent) {
             receiver.contents.remove().place.complete();
@@ -185,7 +185,7 @@ final class Transfers {
         return receiver.contents.isEmpty();
     }
 
-    /** Returns how many bytes may wait for one receiver before its next part is read. */
+    /** Returns how many bytes may wait for one receiver. All shares together are at most half of the budget. */
     private long share() {
         return heap.transferBytes() / Math.max(4, 2 * receivers.size());
     }
@@ -337,9 +337,7 @@ final class Transfers {
         proceed();
     }
 
-    /**
-     * The receivers share the records that wait for them, but each has messages of its own. Observers give way first.
-     */
+    /** Disconnects observers if too many messages wait for all receivers. Voters count first, and always stay. */
     private void limitHeldBackMessages() {
         long total = 0;
         for (boolean observers : new boolean[] {false, true}) {

@@ -58,7 +58,7 @@ final class AdmissionControl {
                 new Quota("watches of all sessions of a process may be open", Math.min(MAX_WATCHES, heap.watches()));
     }
 
-    /** The part of one session. */
+    /** The quotas of one session. Operations and ordinary watches also count towards those of the process. */
     final class Share {
         private final Quota ownOperations =
                 new Quota("operations of a session may be in flight", MAX_OPERATIONS_PER_SESSION);
@@ -84,7 +84,7 @@ final class AdmissionControl {
             }
         }
 
-        /** Admits an operation that cleans up. It has no content. */
+        /** Counts the removal of a ticket without checking the limits. The negative release adds one operation. */
         void admitAnyway() {
             release(-1, 0);
         }

@@ -54,7 +54,7 @@ public final class ClientSession implements Session {
     /** No larger commit fits into a transaction. It is not sent, because the leader may have no heap to receive it. */
     private static final long MAX_REQUEST_BYTES = 2L * TreeLimits.HARD_TXN_BYTES;
 
-    /** A key of so few characters has fewer segments and bytes than it may, so that a ticket can be below it. */
+    /** A queue's key of at most so many characters is short and shallow enough to have a ticket below it. */
     private static final int ALWAYS_HAS_ROOM = 2 * Key.MAX_DEPTH - 2;
 
     final EmbeddedBackend backend;
@@ -198,7 +198,7 @@ public final class ClientSession implements Session {
         if (isOver()) {
             return CompletableFuture.failedFuture(over());
         }
-        // A ticket that stayed because of the load would keep all others waiting.
+        // Ignore the limits: if overload refused this removal, the ticket would block its queue.
         share.admitAnyway();
         return add(removal);
     }
@@ -306,7 +306,7 @@ public final class ClientSession implements Session {
         return state.get() == SessionState.EXPIRED ? new SessionExpiredException(id) : new SessionClosedException(id);
     }
 
-    /** Returns the watched keys, for display. Called on the loop. */
+    /** Returns the watched keys, for display. Unlike the other methods, only the ensemble's loop may call it. */
     public List<String> openWatches() {
         return core.link.watches.names();
     }
@@ -316,10 +316,7 @@ public final class ClientSession implements Session {
         return backend;
     }
 
-    /**
-     * Lets messages of this session get lost from now on, or none if {@code present} is {@code null}. Any thread may
-     * call this.
-     */
+    /** Lets a test drop messages of this session from now on; {@code null} ends that. */
     public void interfere(@Nullable Interference present) {
         frontEnd.submit(eventLoop, () -> core.link.interfere(present));
     }

@@ -11,11 +11,12 @@ import org.slf4j.Logger;
 
 /**
  * A watch as its caller sees it: the handle that closes it, and the listener. The listener runs on the session's event
- * loop. Watches of one session on the same key share a {@link WatchGroup}, which computes their batches.
+ * loop. Watches of one session on the same key share a {@link WatchGroup}, which computes their batches. Any thread may
+ * call {@link #close}. Either that or {@link #end} releases the quota, whichever is first.
  */
 final class ClientWatch implements Watch {
 
-    /** The watched key and its scope. The members know the absolute key. */
+    /** The watched key and its scope. With {@code isFromRoot}, batches ignore the session's namespace. */
     record Place(Key absolute, Watch.Scope scope, boolean isFromRoot) {
 
         Place(Key absolute, Watch.Scope scope) {

@@ -45,20 +45,15 @@ public interface ClosableEventLoop extends EventLoop {
         }
     }
 
-    /** Returns the failure of a caller that comes after the end. */
+    /** Returns the exception for a task that is submitted after {@link #finish}. */
     default RejectedExecutionException over() {
         return new RejectedExecutionException(printable("event loop " + name() + " has ended with its session"));
     }
 
-    /**
-     * Hands a task over as {@link #execute} does, unless the event loop takes none any more; returns whether it took
-     * the task.
-     */
+    /** Queues a task and returns true, or returns false after {@link #finish}. */
     boolean offer(Runnable task);
 
-    /**
-     * Hands tasks over in their order, each as {@link #offer} does. The list is the caller's again when this returns.
-     */
+    /** Offers tasks in order. The caller may reuse the list afterwards. */
     default void offerAll(List<Runnable> tasks) {
         tasks.forEach(this::offer);
     }
@@ -70,15 +65,13 @@ public interface ClosableEventLoop extends EventLoop {
     void finish(Runnable task);
 
     /**
-     * Returns whether the calling thread runs this event loop while it waits. It then also runs the front end's pending
-     * commands, so that no other thread needs to wake up.
+     * Returns whether the calling thread runs or waits for this event loop, and will run the ensemble's loop next. If
+     * so, the caller need not wake another thread for a command that it has just queued.
      */
     default boolean willHelp() {
         return false;
     }
 
-    /**
-     * Waits until the event loop has ended, at most for the given time; returns at once where no thread runs its tasks.
-     */
+    /** Waits until the event loop has ended, or returns silently after the time. Without threads it never waits. */
     void join(long millis) throws InterruptedException;
 }

@@ -52,10 +52,11 @@ public final class EmbeddedBackend implements Backend {
     private final Set<ClientSession> sessions = ConcurrentHashMap.newKeySet();
     private final Set<ClosableEventLoop> eventLoops = ConcurrentHashMap.newKeySet();
 
-    /** Each fails a question that the loop has not answered. */
+    /** One task for each pending {@link #ask}. Closing this backend runs them, which fails those futures. */
     private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean closing = new AtomicBoolean();
+    // Refuses new sessions. closeAll sets it early, so only the flag above identifies the first call of close.
     volatile boolean closed;
     private volatile @Nullable Interference interference;
 
@@ -133,10 +134,7 @@ public final class EmbeddedBackend implements Backend {
         }
     }
 
-    /**
-     * Lets messages of all sessions get lost from now on, also of those that are opened later; or none if
-     * {@code present} is {@code null}. Any thread may call this.
-     */
+    /** Lets a test drop messages of all present and future sessions; {@code null} ends that. */
     public void interfere(@Nullable Interference present) {
         interference = present;
         sessions.forEach(session -> session.interfere(present));
@@ -181,7 +179,7 @@ public final class EmbeddedBackend implements Backend {
     }
 
     /**
-     * Lets the loop answer a question.
+     * Runs a query on the ensemble's loop, which runs the members and owns their state.
      *
      * @param question runs on the loop, and completes the answer there, now or later
      * @return completes on an event loop, because what depends on it may block; or exceptionally when this client is
@@ -200,6 +198,7 @@ public final class EmbeddedBackend implements Backend {
         });
         frontEnd.submit(() -> question.accept(answer));
         if (closed) {
+            // A concurrent close may have missed the task that was added above.
             fail.run();
         }
         return result;

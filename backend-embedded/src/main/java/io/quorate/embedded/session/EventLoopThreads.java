@@ -19,6 +19,9 @@ import org.slf4j.Logger;
  * <p>An event loop has no thread of its own: a few threads run the tasks of those event loops that have some. A task
  * must not block, but one that does holds up its own event loop only: if an event loop has waited for a thread from one
  * tick to the next, another thread is added. Threads that find nothing to do end after a while.
+ *
+ * <p>Tasks submit requests to the <i>ensemble's loop</i>, which runs the members. A pool thread therefore <i>promises
+ * help</i>: it runs that loop itself after its tasks, so the loop's own thread need not wake. Thread-safe.
  */
 public final class EventLoopThreads implements ClosableEventLoop.Factory {
 
@@ -39,6 +42,7 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
     private final int parallelism;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition ready = lock.newCondition();
+    // The lock guards the following fields.
     private final ArrayDeque<SharedEventLoop> waiting = new ArrayDeque<>();
     private final Set<Thread> threads = new HashSet<>();
     private int idle;
@@ -62,8 +66,7 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
 
     @Override
     public ClosableEventLoop open(String name) {
-        // The ensemble's loop lets the time pass. Without it, an attempt to open a session before any member runs would
-        // never end.
+        // The ensemble's loop runs the timers, by which opening a session times out even if no member runs.
         loop.start();
         return new SharedEventLoop(name, this);
     }
@@ -74,7 +77,7 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
         lock.lock();
         try {
             offers.run();
-            // It also counts as idle until then, so dispatch has added no thread.
+            // A signalled thread still counts as idle, so dispatch added none, however long the queue has become.
             if (isBehind()) {
                 addThread();
             }
@@ -83,10 +86,7 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
         }
     }
 
-    /**
-     * Adds a thread if an event loop has waited for one since the last call. The ensemble's loop calls this at each
-     * tick.
-     */
+    /** Adds a thread if an event loop has waited since the last tick. The ensemble's loop calls this. */
     public void tick() {
         lock.lock();
         try {
@@ -127,9 +127,7 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
         return waiting.size() > BACKLOG && threads.size() < parallelism;
     }
 
-    /**
-     * Adds a thread. If the process can start none now, {@link #tick} tries again for as long as an event loop waits.
-     */
+    /** Adds a thread. If none can be started, {@link #tick} tries again while an event loop waits. */
     private void addThread() {
         Thread thread = new Server("quorate-event-loops-" + ++started);
         threads.add(thread);

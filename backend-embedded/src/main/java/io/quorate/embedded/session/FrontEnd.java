@@ -21,13 +21,19 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the sessions of one process to its members.
+ * Connects the sessions of one process to the ensemble members that run in that process.
  *
- * <p>Callers on any thread submit commands. The ensemble's loop calls {@link #runOnce} to run them and the sessions'
- * timers. That method then hands the results over to the event loop of each session.
+ * <p>All work happens on the <i>ensemble's loop</i>. That is not a fixed thread: any thread that holds the loop's lock
+ * runs it, and that lock is the only mutual exclusion here. In each <i>round</i> the lock holder calls
+ * {@link #runOnce}, which runs the submitted commands and the due timers. The members run after it. Results collect in
+ * one outbox per session until they are handed over to that session's <i>event loop</i>, which calls the user's code.
+ *
+ * <p>Any thread may call {@code submit}, {@link #leave} and {@link #awaitEnd}. All other methods and all mutable
+ * fields, except the queue of commands, are confined to the ensemble's loop.
  */
 public final class FrontEnd {
 
+    /** How long a session that is opening or reconnecting waits before it looks for a serving member again. */
     static final Duration RETRY_DELAY = Duration.ofMillis(5);
 
     final ClosableEventLoop.Factory eventLoops;
@@ -46,6 +52,7 @@ public final class FrontEnd {
     private final List<EventLoopOutbox> outboxes = new ArrayList<>();
     private boolean leaving;
     private long roundNanos;
+    // The members and the sum of their versions in the last round. A change means that one began or ceased to serve.
     private long seenVersion = -1;
     private List<Member> seenMembers = List.of();
     private int nextMember;
@@ -55,11 +62,11 @@ public final class FrontEnd {
      *
      * @param members returns the members that run in this process
      * @param wakeUp wakes the loop
-     * @param timers those of the sessions, which {@link #runOnce} runs, with the time of the sessions
+     * @param timers the timers that {@link #runOnce} runs; their ticker is also the clock for the sessions' deadlines
      * @param eventLoops creates the event loops of the sessions
-     * @param random where passwords and ticket ids come from
+     * @param random draws ticket ids, and the passwords by which the leader recognizes a repeated request for a session
      * @param connectionTimeout how long to wait for an ensemble that does not serve
-     * @param heap bounds what all sessions together may ask for at a time
+     * @param heap limits the bytes in flight and the watches of all sessions together
      */
     public FrontEnd(
             Supplier<List<Member>> members,
@@ -80,10 +87,7 @@ public final class FrontEnd {
         this.roundNanos = ticker.nanos();
     }
 
-    /**
-     * Returns the time at which the present round of the loop began, in nanoseconds. It saves a reading of the clock
-     * for each task.
-     */
+    /** Returns when the present round began, on the ticker. It saves a reading of the clock for each task. */
     public long roundNanos() {
         return roundNanos;
     }
@@ -95,8 +99,9 @@ public final class FrontEnd {
     }
 
     /**
-     * Gives the ensemble's loop a command of a session. The caller runs it itself if it runs the session's event loop.
-     * Any thread may call this.
+     * Queues a command like {@link #submit(Runnable)}, but wakes no thread if the caller runs or waits for the
+     * session's event loop. Such a caller next tries to take the loop's lock and run a round itself. If the lock is
+     * taken, its holder runs the command.
      */
     void submit(ClosableEventLoop eventLoop, Runnable command) {
         commands.add(command);
@@ -109,6 +114,7 @@ public final class FrontEnd {
     public boolean runOnce() {
         boolean worked = false;
         roundNanos = ticker.nanos();
+        // The members produced these results after the last call. They need not wait for the commands below.
         handOver();
         for (Runnable command = commands.poll(); command != null; command = commands.poll()) {
             worked = true;
@@ -130,19 +136,20 @@ public final class FrontEnd {
         if (hasNoMemberToWaitFor()) {
             List.copyOf(sessions).forEach(session -> session.core.endIfClosing());
         }
+        // The commands and timers of this round may have produced more results.
         handOver();
         return worked;
     }
 
     /**
-     * From now on a session that is being closed, or opened, does not wait for members that would have to come first:
-     * this process leaves its ensemble. Called by any thread.
+     * Announces that this process is shutting down. If its members then reach no quorum, sessions that are opening or
+     * closing give up at once, instead of waiting for the connection timeout.
      */
     public void leave() {
         submit(() -> leaving = true);
     }
 
-    /** Returns whether no member will come that a session could wait for. */
+    /** Returns whether this process is shutting down, and none of its members reaches a quorum. */
     boolean hasNoMemberToWaitFor() {
         return leaving && members.get().stream().noneMatch(Member::mayServe);
     }
@@ -153,9 +160,10 @@ public final class FrontEnd {
         wakeUp.run();
     }
 
-    /** Hands the results so far over to the event loops. The ensemble's loop calls this. */
+    /** Passes the content of the outboxes to their event loops. */
     public void handOver() {
         if (outboxes.size() > 1) {
+            // The event loops share a pool of threads. This wakes the pool once, and not once for each outbox.
             eventLoops.offerTogether(() -> outboxes.forEach(EventLoopOutbox::handOver));
         } else {
             outboxes.forEach(EventLoopOutbox::handOver);
@@ -179,11 +187,11 @@ public final class FrontEnd {
     }
 
     /**
-     * Returns a member that serves in the newest epoch and whose state is no older than an index, another one each
-     * time.
+     * Returns a member that serves in the newest epoch (term of a leader) and has applied {@code index}, or
+     * {@code null} if there is none. It chooses round-robin, to spread the sessions.
      *
-     * <p>A quorum has promised to hear no leader of an epoch before the newest, so a member that still serves in one,
-     * because it was paused or cut off and has not noticed, will never confirm anything again.
+     * <p>A member that was paused or cut off may still serve in an older epoch. A quorum has promised to ignore that
+     * epoch's leader, so this member could never confirm a request.
      */
     @Nullable
     Member servingMember(long index) {
@@ -223,15 +231,19 @@ public final class FrontEnd {
     }
 
     /**
-     * Waits for the end of some sessions and of their event loops. A caller that is on one of the event loops does not
-     * wait.
+     * Waits for {@code end}, which completes when some sessions have ended, and then for each of their event loops. A
+     * caller on one of these event loops does not wait, because it would block the end itself.
      *
-     * @param onFailure called if the sessions do not end in time
+     * <p>Each wait has its own time limit. If an event loop exceeds it, this method continues silently, and the event
+     * loop ends when its tasks do. An interrupt ends all waiting, and is kept.
+     *
+     * @param onFailure called if {@code end} fails or is late
      */
     void awaitEnd(CompletableFuture<?> end, List<ClosableEventLoop> ending, Consumer<Exception> onFailure) {
         if (ending.stream().anyMatch(ClosableEventLoop::inEventLoop)) {
             return;
         }
+        // A closing session gives up on the members after the connection timeout. The margin lets that happen first.
         long limit = connectionTimeout.toMillis() + 1000;
         try {
             end.get(limit, TimeUnit.MILLISECONDS);

@@ -17,8 +17,8 @@ import java.util.List;
 record Namespace(Key root) {
 
     /**
-     * Returns whether a key of the state has none in the session: it is the root, or a name that is reserved for
-     * backends. Clients that come over ZooKeeper's protocol can have such nodes below the same root.
+     * Returns whether the session must not see a key in its subtree: the subtree's root, or a key at or below
+     * {@code quorate} or {@code zookeeper}. These names are reserved, but ZooKeeper clients can create such nodes.
      */
     boolean hides(Key absolute) {
         if (root.isRoot()) {

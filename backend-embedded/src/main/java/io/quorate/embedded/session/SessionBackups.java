@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 record SessionBackups(ClientSession session) implements BackupSupport {
 
-    /** A request is lost with the epoch in which it was sent. */
+    /** The interval at which a request is repeated until it is answered, because a change of leader loses it. */
     private static final Duration ASK_AGAIN = Duration.ofSeconds(1);
 
     @Override
@@ -52,6 +52,7 @@ record SessionBackups(ClientSession session) implements BackupSupport {
     }
 
     private void send(Request request, Key key, CompletableFuture<Void> done) {
+        // This check also ends the repetitions after the leader has answered that the session is gone.
         if (session.core.ended) {
             done.completeExceptionally(session.over());
         }

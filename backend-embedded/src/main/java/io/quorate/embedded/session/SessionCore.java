@@ -34,9 +34,11 @@ final class SessionCore {
     boolean closing;
 
     boolean ended;
+    // Whether a timer for the next attempt to connect is set.
     private boolean waits;
     private boolean asksForReadIndex;
     private boolean closedPublished;
+    // Set once the event loop has published CLOSED. Until then the user may still rely on the session's locks.
     private boolean mayClose;
 
     SessionCore(ClientSession session) {
@@ -99,7 +101,7 @@ final class SessionCore {
             askWhetherStale();
             attachAfter(FrontEnd.RETRY_DELAY);
         } else if (member.state().session(session.id().value()).isEmpty()) {
-            // The member's state is no older than the beginning of the session.
+            // The member has applied the opening of the session, so its absence means that it has ended.
             onGone();
         } else {
             link.attach(member);
@@ -115,6 +117,7 @@ final class SessionCore {
         }
     }
 
+    /** Fails the waiting operations if the leader confirms that it is behind what this session has seen. */
     private void askWhetherStale() {
         Member member = asksForReadIndex ? null : frontEnd.servingMember(0);
         if (member == null) {
@@ -123,7 +126,7 @@ final class SessionCore {
         asksForReadIndex = true;
         // If the answer is lost, the session asks again.
         frontEnd.after(LOST_LINK_DELAY, () -> asksForReadIndex = false);
-        // The session may attach and see more before the answer arrives. The answer says nothing about that.
+        // Compare with the present value: the session may attach and see later indexes before the answer arrives.
         long seen = link.seen;
         member.requireServing().confirmReadIndex(index -> {
             if (!link.isAttached() && !ended && index < seen) {
@@ -163,6 +166,7 @@ final class SessionCore {
 
     /** Runs a task on the event loop, or at once if the session and its event loop have ended meanwhile. */
     private void runOnEventLoop(Runnable task) {
+        // Empty the outbox first, so that the task does not overtake earlier results.
         outbox.handOver();
         if (!session.eventLoop.offer(task)) {
             task.run();
@@ -190,7 +194,7 @@ final class SessionCore {
     }
 
     private void renew() {
-        // A closed session must expire if its event loop hangs, and therefore never permits the request to close.
+        // A blocked event loop never sets mayClose. Stop renewing meanwhile, so that the session then expires.
         if (!link.isAttached() || (closedPublished && !mayClose)) {
             return;
         }

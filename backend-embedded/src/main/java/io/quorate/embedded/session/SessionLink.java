@@ -35,7 +35,7 @@ final class SessionLink implements Serving.Client {
 
     private static final Logger log = EscapingLogger.of(SessionLink.class);
 
-    /** Less than the number of results that a member remembers for a session. */
+    /** The most operations in flight. A member remembers more results than this, so it can answer each repetition. */
     private static final int WINDOW = 1000;
 
     private final SessionCore core;
@@ -48,7 +48,7 @@ final class SessionLink implements Serving.Client {
 
     private final ArrayDeque<SessionOperation<?>> waiting = new ArrayDeque<>();
 
-    /** The operations in flight without a result. Those that have one were sent before them. */
+    /** In flight without a result. With its result, an operation moves to {@code captured} until it is answered. */
     private final ArrayDeque<SessionOperation<?>> sent = new ArrayDeque<>();
 
     private final ArrayDeque<SessionOperation<?>> captured = new ArrayDeque<>();
@@ -59,7 +59,7 @@ final class SessionLink implements Serving.Client {
 
     private @Nullable Serving member;
 
-    /** Counts the connections, so that a late confirmation is not taken for one of the present connection. */
+    /** Counts the connections, so that callbacks of an earlier one can be ignored. */
     private int connection;
 
     /** Whether the member has stopped serving the session. */
@@ -198,7 +198,7 @@ final class SessionLink implements Serving.Client {
 
     /** Takes an operation that was admitted. */
     void add(SessionOperation<?> operation) {
-        // The client was notified that the session is closed as soon as nothing was left.
+        // A closing session publishes CLOSED as soon as it has no operations, so this one is too late.
         boolean isOver = core.ended || (core.closing && isEmpty());
         waiting.add(operation);
         if (isOver) {
@@ -236,10 +236,7 @@ final class SessionLink implements Serving.Client {
         }
     }
 
-    /**
-     * Forgets the waiting operations that their callers have cancelled. While no member serves the session, they would
-     * add up.
-     */
+    /** Drops cancelled operations, which would otherwise pile up while no member serves the session. */
     void dropAbandoned() {
         waiting.removeIf(operation -> {
             boolean drops = operation.isDroppable();
@@ -265,8 +262,7 @@ final class SessionLink implements Serving.Client {
     }
 
     private void send(SessionOperation<?> operation, Serving to) {
-        // The round began before the sending, which is safe for the session's deadline, and saves a reading of the
-        // clock.
+        // The start of the loop's round saves a clock reading. An earlier time only shortens the session's lease.
         operation.begin(frontEnd.roundNanos());
         bytesInFlight += operation.bytes;
         sent.add(operation);
@@ -284,6 +280,7 @@ final class SessionLink implements Serving.Client {
     }
 
     private void send(SessionOperation.Writing<?> write, Serving to) {
+        // A repeated write may already be applied. The member's state then has its answer.
         Optional<ValidationResult.Answer> known =
                 write.sends == 1 ? Optional.empty() : to.state().answer(session, write.number);
         if (known.isPresent()) {
@@ -382,8 +379,7 @@ final class SessionLink implements Serving.Client {
         }
         outbox.offer(operation::complete);
         if (!waiting.isEmpty() || core.closing) {
-            // Not at once: the member is in the middle of a step. A session that closes notices there that nothing is
-            // left.
+            // Pump later, because the member is in the middle of a step. That also lets a closing session proceed.
             frontEnd.submit(eventLoop, core::pump);
         }
     }

@@ -44,7 +44,7 @@ final class SessionOpening {
         this.eventLoop = eventLoop;
     }
 
-    /** Begins, on the loop. */
+    /** Sets the connection timeout, and sends the first request. */
     void begin() {
         frontEnd.after(frontEnd.connectionTimeout, () -> fail(unavailable()));
         ask();
@@ -70,7 +70,7 @@ final class SessionOpening {
                 member.failure());
     }
 
-    /** Asks a member, and another one if that stops serving before it answers: the request is lost then. */
+    /** Polls until the attempt is over. A new version of the asked member means that it has lost the request. */
     private void ask() {
         if (over) {
             return;
@@ -84,7 +84,7 @@ final class SessionOpening {
             if (asked != null) {
                 request(asked);
             } else if (startFailure.isDone() && startFailure.join() == null) {
-                // A failed start also halts the members, and has an exception of its own.
+                // Report a halted member only after a successful start. A failed start has a better exception.
                 frontEnd.haltedMember().map(SessionOpening::halted).ifPresent(this::fail);
             }
         }
@@ -111,6 +111,7 @@ final class SessionOpening {
         }
         if (result instanceof Result.Done) {
             over = true;
+            // The index is the session's id. Any request may have opened it, so its lease counts from the first.
             ClientSession session = new ClientSession(backend, eventLoop, options, index, firstSentNanos);
             session.core.begin(member);
             eventLoop.offer(() -> {

@@ -27,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One read or write of an embedded session, as {@link SessionLink} tracks it. The same object waits, gets a number, is
  * sent, takes its result from the member's state, and completes the caller's future. If the connection breaks before,
- * it is sent again. Confined to the ensemble's loop, except for the future.
+ * it is sent again.
+ *
+ * <p>The caller's thread creates it. The ensemble's loop then calls {@link #begin} for each sending, and
+ * {@link #capture} until that returns true. Finally the loop passes it to the event loop, which calls
+ * {@link #complete}.
  */
 abstract class SessionOperation<T extends @Nullable Object> {
 
@@ -130,7 +134,7 @@ abstract class SessionOperation<T extends @Nullable Object> {
         }
     }
 
-    /** A numbered operation. */
+    /** A write. It gets its number, counted from 1, when it is first sent, and keeps it for all repetitions. */
     abstract static class Writing<R extends @Nullable Object> extends SessionOperation<R> {
         long number;
 
@@ -196,7 +200,7 @@ abstract class SessionOperation<T extends @Nullable Object> {
             return applied && sends == 1;
         }
 
-        /** Once the operation has a number, later ones depend on it. */
+        /** The leader accepts numbers only without gaps, so a write that has one must not be dropped. */
         @Override
         boolean mayFail() {
             return number == 0;
@@ -341,7 +345,7 @@ abstract class SessionOperation<T extends @Nullable Object> {
             foreign = null;
         }
 
-        /** Later the tickets ahead may have left, and the new tickets as well. */
+        /** Lists the tickets ahead once, from the first state with the new tickets. Later states may lack them. */
         @Override
         void look(StateMachine state) {
             if (ahead.isEmpty() && result instanceof Result.Created) {
@@ -376,6 +380,7 @@ abstract class SessionOperation<T extends @Nullable Object> {
                     tickets.forEach(owner::dequeue);
                     future.completeExceptionally(foreign);
                 } else if (!future.complete(List.copyOf(tickets))) {
+                    // The caller has cancelled the future, so it will never release these tickets.
                     tickets.forEach(owner::dequeue);
                 }
             } else if (result instanceof Result.LimitExceeded exceeded) {
@@ -395,7 +400,7 @@ abstract class SessionOperation<T extends @Nullable Object> {
             this.absolute = absolute;
         }
 
-        /** A ticket that stayed would block the others, so its removal waits for the end of the session. */
+        /** Never gives up while the session lives, because the ticket would block its queue. */
         @Override
         boolean mayFail() {
             return false;

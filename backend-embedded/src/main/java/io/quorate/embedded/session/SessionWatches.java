@@ -79,7 +79,7 @@ final class SessionWatches {
                 .toList();
     }
 
-    /** Forgets all and returns them. */
+    /** Removes all watches when the session ends, and returns them so that the caller can notify them. */
     List<ClientWatch> end() {
         List<ClientWatch> watching = new ArrayList<>();
         groups.values().forEach(group -> watching.addAll(group.watches()));

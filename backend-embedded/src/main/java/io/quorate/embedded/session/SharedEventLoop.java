@@ -25,8 +25,11 @@ import org.slf4j.Logger;
  * one of its operations, the <em>waiters</em>, or on the shared {@link EventLoopThreads} if there are none.
  *
  * <p>At most one thread runs tasks at a time. When a task arrives and no thread runs any, the event loop looks for one:
- * a waiter that has not parked yet will notice the task, a parked waiter is woken, and otherwise a thread of the
- * process gets the event loop. A waiter that leaves does the same if tasks remain.
+ * a waiter that has not parked yet will notice the task, a parked waiter is woken, and otherwise the event loop is
+ * dispatched to the pool. A waiter that leaves does the same if tasks remain.
+ *
+ * <p>Between tasks, a waiter also runs the ensemble's loop ({@code loop.help()}), which carries out the operation that
+ * it waits for. Thread-safe.
  */
 final class SharedEventLoop implements ClosableEventLoop {
 
@@ -168,10 +171,7 @@ final class SharedEventLoop implements ClosableEventLoop {
 
     // ---- running tasks
 
-    /**
-     * Runs the waiting tasks, and dispatches the event loop again if more have arrived by then. Called by a thread of
-     * the process.
-     */
+    /** Runs the queued tasks on a pool thread, and dispatches the event loop again if more have arrived. */
     void runWaiting() {
         ArrayDeque<Runnable> batch;
         lock.lock();
@@ -226,6 +226,7 @@ final class SharedEventLoop implements ClosableEventLoop {
             lock.unlock();
         }
         runSafely(task);
+        // No thread is woken for remaining tasks: this waiter runs them, or wakes one when it leaves.
         runner = null;
         return true;
     }
@@ -267,7 +268,7 @@ final class SharedEventLoop implements ClosableEventLoop {
             runAsWaiter(begun, waiter, atMost);
             return begun;
         } finally {
-            // The thread runs the rest itself, because waking another one takes longer.
+            // willHelp woke no thread for the commands of this one, so it must run them before it leaves.
             loop.help();
             leave(waiter);
         }
@@ -359,10 +360,7 @@ final class SharedEventLoop implements ClosableEventLoop {
         return continues;
     }
 
-    /**
-     * Parks once; returns whether time is left. A wait without a limit needs no clock and no timer of the operating
-     * system.
-     */
+    /** Parks once; returns whether time is left. Without a limit it needs neither a clock nor a timer. */
     private boolean parkUntil(OptionalLong limit) {
         if (limit.isEmpty()) {
             LockSupport.park(this);

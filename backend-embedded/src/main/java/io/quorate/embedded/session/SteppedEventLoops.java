@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates event loops without threads, for sessions in virtual time. The driver, a simulation or a test, runs their
- * tasks one by one, in the order in which they arrived unless {@link #choose} says otherwise. Confined to the driver's
- * thread.
+ * tasks one by one, in the order in which they arrived unless {@link #choose} says otherwise. The driver calls
+ * {@link #runTimers} and {@link #runNext}. A subclass may override the protected methods to reorder or observe tasks.
+ * Confined to the driver's thread.
  */
 public class SteppedEventLoops implements ClosableEventLoop.Factory {
 
@@ -48,10 +49,7 @@ public class SteppedEventLoops implements ClosableEventLoop.Factory {
         return timers.nanosToFirst(nowNanos);
     }
 
-    /**
-     * Runs the next task; returns whether there was one. One whose event loop is in the middle of a task waits for
-     * that.
-     */
+    /** Runs one task; returns whether it did. A nested call skips event loops that are in the middle of a task. */
     public final boolean runNext() {
         for (int left = ready.size(); left > 0; left--) {
             EventLoop next = ready.remove(choose(ready.size()));
@@ -77,7 +75,7 @@ public class SteppedEventLoops implements ClosableEventLoop.Factory {
         return 0;
     }
 
-    /** Takes the first of the tasks of an event loop, and runs it. */
+    /** Removes the first task of an event loop, and runs it. An override must also remove exactly one. */
     protected void run(ClosableEventLoop eventLoop, Deque<Runnable> tasks) {
         tasks.remove().run();
     }
@@ -109,7 +107,7 @@ public class SteppedEventLoops implements ClosableEventLoop.Factory {
             if (finishing) {
                 return false;
             }
-            // First, because it refuses a thread that must not enter.
+            // Call this before any change: the driver may throw here if the calling thread is the wrong one.
             onTask.run();
             tasks.add(task);
             ready.add(this);

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The timers of all sessions of a process. It has no thread: the ensemble's loop calls {@link #run}, which hands each
- * due task to its executor. A cancelled timer is dropped when it is due, or together with many others. Thread-safe.
+ * due task to its executor. Removing one timer from the heap takes linear time. So a cancelled one stays until it is
+ * due, or until more than half of all timers, and more than {@value #MIN_PURGE}, are cancelled. Thread-safe.
  */
 public final class Timers {
 

@@ -13,15 +13,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of all watches of a session on their way from the loop to the listeners. One task on the event loop
- * delivers all waiting batches.
+ * The batches of all watches of a session on their way from the ensemble's loop, which adds them, to the listeners. One
+ * task on the event loop delivers all waiting batches.
  *
  * <p>Listeners get batches in the order in which the batches were made, across all watches: a client that watches
- * several keys sees an earlier change first. A client that waits for another ticket to leave relies on that: it has
- * heard by then if its own ticket left before.
+ * several keys sees an earlier change first. Locks rely on that: a waiter learns that its own ticket is gone before it
+ * learns that the ticket ahead has left.
  *
- * <p>Each connection to a member has a task of its own, which follows the change of state to CONNECTED. A task of the
- * connection before must not deliver the batch that closes the gap between the two.
+ * <p>Each connection to a member (a <i>link</i>) has a task of its own, queued after the change of state to CONNECTED.
+ * An older task must not deliver a newer link's batches, or listeners would get them before that change.
  *
  * <p>If the event loop does not keep up, the waiting batches of a watch are merged into one that is marked as a gap, so
  * the number of watches and keys bounds the buffer. A merged batch takes the place of its last part: the batches before
@@ -43,10 +43,7 @@ final class WatchDeliveries {
     // Guarded by the lock.
     private final ArrayDeque<Delivery> waiting = new ArrayDeque<>();
 
-    /**
-     * How many may wait before they are merged: so many more than were left by the last time that merging takes little
-     * time on the whole.
-     */
+    /** The queue length that triggers a merge. It is twice what the last merge left, so that merges stay rare. */
     private int limit = MAX_WAITING;
 
     /** The newest link for whose batches a task is on the event loop, 0 if none is. */

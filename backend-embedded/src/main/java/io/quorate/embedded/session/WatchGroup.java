@@ -27,7 +27,7 @@ final class WatchGroup {
     private final Set<ClientWatch> newWatches = new LinkedHashSet<>();
     private final Set<ClientWatch> served = new LinkedHashSet<>();
 
-    /** A copy of the served ones, which deliveries keep; {@code null} after a change. */
+    /** An immutable copy of {@code served} that queued deliveries share; {@code null} after a change. */
     private @Nullable List<ClientWatch> servedNow;
 
     WatchGroup(SessionLink link, Namespace namespace, ClientWatch.Place place, WatchDeliveries deliveries) {
@@ -69,9 +69,9 @@ final class WatchGroup {
     }
 
     /**
-     * Begins to serve new watches with the present state, which the other watches already have.
+     * Sends the new watches their first batch, with all watched keys. The view must be up to date.
      *
-     * @param wholeIfKnown this state, unless it has to be read
+     * @param wholeIfKnown the content of that batch, or {@code null} to read it from the state
      */
     void welcome(StateMachine state, @Nullable List<WatchBatch.Change> wholeIfKnown) {
         if (newWatches.isEmpty()) {

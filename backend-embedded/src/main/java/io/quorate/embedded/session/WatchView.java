@@ -24,6 +24,7 @@ final class WatchView {
 
     private record Revisions(long create, long mod) {}
 
+    /** A placeholder: a watch on a queue reports only that tickets join and leave, so it needs no revisions. */
     private static final Revisions OF_TICKET = new Revisions(0, 0);
 
     private final Namespace namespace;

@@ -46,7 +46,7 @@ public final class AddressBook {
         initial = List.copyOf(ids);
     }
 
-    /** Returns the recovery to which these members belong. */
+    /** Returns the number of the cluster's last recovery from a lost quorum. Only members with the same connect. */
     public ClusterGeneration generation() {
         return generation;
     }
@@ -107,7 +107,7 @@ public final class AddressBook {
         return initial.isEmpty() || !latest.members().isEmpty() ? 0 : hash;
     }
 
-    /** Returns whether another member may have the same members. Two that only know the initial ones must agree. */
+    /** Returns whether two members may connect: their initial members are equal, or one has the hash 0. */
     public boolean agreesWith(long otherHash) {
         long own = listHash();
         return own == otherHash || own == 0 || otherHash == 0;

@@ -97,6 +97,7 @@ public final class InMemoryNetwork implements Network {
 
         @Override
         public void reconnect() {
+            // An endpoint that is not open yet, or was shut down, must not connect.
             if (endpoints.get(member) == this) {
                 connectAll(this);
             }

@@ -19,11 +19,12 @@ public sealed interface PeerMessage {
      * Returns whether the message may overtake a snapshot, a history that the store still reads, and the messages after
      * them. It is short, and its meaning does not depend on its position.
      *
-     * <p>This holds for pings, pongs and notifications. A ping names the epoch, which the receiver knows from
-     * LEADERINFO, and the last round, but no record. Only proposals, COMMIT and UPTODATE report commits, and they
-     * overtake nothing, so a member never learns of a commit before the record. An early pong only says that its sender
-     * still follows. It does not count in a round, because a member that waits for its history has acknowledged nothing
-     * in this epoch. A notification belongs to an election, and neither end of such a connection takes part in one.
+     * <p>This holds for pings, pongs, notifications and each {@link Report}. A ping names the epoch, which the receiver
+     * knows from LEADERINFO, and the last round, but no record. Only proposals, COMMIT and UPTODATE report commits, and
+     * they overtake nothing, so a member never learns of a commit before the record. An early pong only says that its
+     * sender still follows. It does not count in a round, because a member that waits for its history has acknowledged
+     * nothing in this epoch. A notification belongs to an election, and neither end of such a connection takes part in
+     * one.
      */
     default boolean isUrgent() {
         return this instanceof Protocol protocol
@@ -158,7 +159,10 @@ public sealed interface PeerMessage {
      */
     record KnownMembers(long index, MemberList members) implements PeerMessage {}
 
-    /** To any member over TCP: the sender's status, for monitoring. The transport keeps the last one for itself. */
+    /**
+     * To any member over TCP: the sender's status, for monitoring. The transport keeps the last one, and does not pass
+     * it on.
+     */
     record Report(String text) implements PeerMessage {
 
         @Override

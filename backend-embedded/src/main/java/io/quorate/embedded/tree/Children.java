@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The children of a node, as a list in creation order and by their names.
  *
  * <p>Children are ordered by the index that created them and, within one transaction, by name. The order therefore
- * follows from the nodes alone.
+ * follows from the nodes alone, and is equal on all members. Confined to the member's thread.
  */
 final class Children {
 
@@ -21,6 +21,7 @@ final class Children {
     private final Map<String, Znode> byName = new HashMap<>(2);
 
     int count;
+    // ZnodeTree maintains these: the count of creations and deletions, and the number of the next sequential child.
     int cversion;
     int sequence;
 
@@ -36,8 +37,8 @@ final class Children {
     }
 
     /**
-     * Adds a node that no other child is newer than, except those of the same transaction. A search for its place would
-     * take quadratic time in a large transaction.
+     * Adds a node that no other child is newer than, except those of the same transaction. It only appends, because
+     * searching for each place would take quadratic time in a large transaction.
      *
      * @return whether it is in order; if not, the caller {@linkplain #sortFrom sorts} the new children when the
      *     transaction ends

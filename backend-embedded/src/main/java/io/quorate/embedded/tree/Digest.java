@@ -16,7 +16,8 @@ import java.util.Map;
  *
  * <p>A sum does not depend on the order, so a change only subtracts the old hash of a part and adds the new one. The
  * digest detects faults, not forgeries. A multilinear hash with a random odd factor for each field combines the fields
- * of a part, so a change of a single field always changes the hash.
+ * of a part, so a change of a single field always changes the hash. Snapshots store the digest and members compare it,
+ * so changing a factor or a formula changes the format.
  */
 final class Digest {
 

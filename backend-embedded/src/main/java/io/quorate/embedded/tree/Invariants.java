@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks the invariants of a state from scratch.
+ * Checks the invariants of a state from scratch. An instance serves one {@link #check}, on the state's thread.
+ * {@code czxid}, {@code mzxid} and {@code pzxid} are the log indexes of a node's creation, its last update, and the
+ * last change of its children.
  *
  * <ol>
  *   <li>Each child is found by its path, is linked to its parent and follows the previous one in creation order. Their

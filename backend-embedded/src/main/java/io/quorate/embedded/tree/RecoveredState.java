@@ -19,10 +19,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the state of a survivor into the first one of a new cluster, at a much larger index and without sessions.
+ * Turns the state of a member that survived the loss of its quorum into the first state of a new cluster, at a much
+ * larger index and without sessions. Use it once, on one thread.
  *
- * <p>The index alone then keeps tokens rising. So it adds the offset of each restored {@link Generation} to the indexes
- * of the nodes below it, and sets that offset to 0. Clients see the same revisions as before.
+ * <p>A namespace that was restored from a backup has a {@link Generation}, whose offset clients add to each index, so
+ * that fencing tokens keep rising. The new index already ensures that. So this class adds each offset to the indexes of
+ * the namespace's nodes, and sets it to 0. Clients see the same revisions as before.
  */
 public final class RecoveredState {
 
@@ -80,7 +82,7 @@ public final class RecoveredState {
             }
         });
         shift(tree.root, 0);
-        // A second recovery must not count the time before this one again.
+        // Touch the root. A later recovery adds the time since the last change, and must count from this one.
         tree.update(index, nowMillis, new NodeChange.Updated(Paths.ROOT, tree.root.data()));
         create(auditRecord.key(), auditRecord.value(), index, nowMillis);
         StateMachine continued = new StateMachine(index, tree, new SessionTable(), roster);

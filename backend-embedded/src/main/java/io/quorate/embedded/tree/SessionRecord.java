@@ -10,10 +10,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session with its nodes and the answers that its client has not acknowledged.
+ * A session in the replicated state, with its nodes and the answers that its client has not acknowledged. A repeated
+ * operation gets its stored answer, and is not applied twice. Confined to the member's thread.
  *
- * <p>The answers are in two ring buffers, at the positions of their operations. A successful write stores no reference
- * there. The garbage collector would have to track it, on each member and for each session.
+ * <p>The answers are in two ring buffers, indexed by operation number, whose length is a power of two. A plain success
+ * is stored as {@code null}, because the garbage collector would have to track a reference.
  */
 public final class SessionRecord {
 

@@ -21,7 +21,9 @@ import java.util.TreeMap;
 /**
  * Rebuilds the state from the chunks of a snapshot in order, and compares its digest with the one in the header.
  *
- * <p>Do not use the loader after an exception. It allocates no memory for content that a chunk only claims to have.
+ * <p>Call {@link #accept} for each chunk and then {@link #finish}, on one thread. The writer saves a node early (<i>out
+ * of turn</i>) if it is about to change, so a child may precede its parent or older siblings. Do not use the loader
+ * after an exception. It allocates no memory for content that a chunk only claims to have.
  */
 public final class SnapshotLoader {
 

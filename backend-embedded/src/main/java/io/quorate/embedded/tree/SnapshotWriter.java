@@ -42,10 +42,11 @@ public final class SnapshotWriter implements AutoCloseable {
     private static final int MIN_STEPS = 64;
     private static final int SMALL_RECORD = 32;
 
-    /** When a chunk ends although many records are saved out of turn. */
+    /** The size at which a chunk is cut even without {@link #take}, if transactions save many records. */
     private static final int MAX_CHUNK = 1 << 20;
 
     private final StateMachine state;
+    // Identifies this snapshot. A node or session that is marked with this number has been written.
     private final int number;
     private final long index;
     private final long nodes;

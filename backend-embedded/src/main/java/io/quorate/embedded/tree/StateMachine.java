@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * The replicated state at one index: the tree of nodes and the table of sessions.
  *
  * <p>Members that have applied the same transactions have equal states and equal {@linkplain #digest digests}. Confined
- * to the member's thread. They return immutable objects, which other threads may use.
+ * to the member's thread. Reads return immutable objects, which other threads may use. The exceptions are
+ * {@link #node}, {@link #sessionRecord} and {@link #sessionRecords}, which return the live objects.
  */
 public final class StateMachine {
 
@@ -145,7 +146,7 @@ public final class StateMachine {
         sessions.remove(session);
     }
 
-    /** Returns the node behind each change of the last transaction. They are kept from the first call on. */
+    /** Returns the node of each change of the last transaction. The first call only turns the recording on. */
     public List<ChangedNode> changedNodes() {
         if (changed == null) {
             changed = List.of();
@@ -175,10 +176,7 @@ public final class StateMachine {
         return tree.bytes;
     }
 
-    /**
-     * Returns the roster that the log contains. It is a part of the state, because the records about it are deleted one
-     * day.
-     */
+    /** Returns the ensemble's members, disks and format. The state keeps them, because old records are deleted. */
     public Roster roster() {
         return roster;
     }
@@ -190,7 +188,7 @@ public final class StateMachine {
         return Optional.ofNullable(sessions.find(id)).map(SessionRecord::view);
     }
 
-    /** Returns all open sessions in the order in which they were opened. */
+    /** Returns all open sessions, oldest first unless the state was loaded from a snapshot. */
     public List<SessionView> sessions() {
         return sessions.all().stream().map(SessionRecord::view).toList();
     }
@@ -249,7 +247,9 @@ public final class StateMachine {
         }
     }
 
-    /** Returns the key of a child, or {@code null} if it has none: clients without keys can create such nodes. */
+    /**
+     * Returns the key of a child, or {@code null} if it has none: ZooKeeper clients may use names that no key can have.
+     */
     private static @Nullable Key key(Key parent, Znode child) {
         QueueEntry place = child.place;
         if (place != null) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a subtree as it was at one index, page by page, while the member applies later transactions.
  *
  * <p>It keeps references to the nodes. A deleted node keeps its content, and the tree reports a node before it updates
- * it. Confined to the member's thread.
+ * it. Call {@link #close}, or the tree keeps reporting. Confined to the member's thread.
  */
 public final class TreeExport implements AutoCloseable {
 
@@ -49,6 +49,7 @@ public final class TreeExport implements AutoCloseable {
         this.prefixLength = namespace.isRoot() ? 0 : namespace.toString().length();
         Znode top = tree.find(namespace.toString());
         for (Znode child = top == null ? null : top.firstChild(); child != null; child = child.next) {
+            // These two names are reserved for backends, and are not part of the namespace's data.
             if (!child.name.equals("quorate") && !child.name.equals("zookeeper")) {
                 collect(child);
             }
@@ -57,7 +58,7 @@ public final class TreeExport implements AutoCloseable {
     }
 
     private void collect(Znode node) {
-        // The leader would remove an empty container, and a restore creates missing parents.
+        // Skip a container without a value or access list: a restore creates it again if it has children.
         if (node.kind != NodeKind.CONTAINER || node.dataLength() > 0 || !node.access.isOpen()) {
             nodes.add(node);
         }

@@ -76,13 +76,13 @@ public final class WatchRegistry {
         });
     }
 
-    /** Notifies the watches of the changes of a transaction that was just applied. */
+    /** Notifies each watch once of a transaction just applied. Listeners must not add or remove watches. */
     public void dispatch(long index, List<NodeChange> changes) {
         if (size == 0) {
             return;
         }
         for (NodeChange change : changes) {
-            // Access lists do not concern the sessions of this process.
+            // These sessions see neither access lists nor nodes whose paths are no valid keys.
             if (Paths.mayBeKey(change.path()) && !(change instanceof NodeChange.Permitted)) {
                 collect(change);
             }

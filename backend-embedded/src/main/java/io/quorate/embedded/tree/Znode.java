@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * A node of the tree.
  *
  * <p>It stores only its own path segment. {@link Children} has the fields that only parents need, so that a leaf takes
- * 120 bytes in addition to its name and value.
+ * 120 bytes in addition to its name and value. Confined to the member's thread. Change a node only through
+ * {@link ZnodeTree}, which keeps the digest and a running snapshot right.
  */
 public final class Znode {
 
@@ -55,6 +56,7 @@ public final class Znode {
 
     private byte spareBytes;
 
+    // The log indexes of the creation, the last update, and the last creation or deletion of a child.
     long czxid;
     long mzxid;
     long pzxid;
@@ -63,6 +65,7 @@ public final class Znode {
     /** The session of an ephemeral node, or the time to live of a TTL node. */
     long owner;
 
+    // The numbers of changes of the value and of the access list.
     int version;
     int aversion;
     AccessList access = AccessList.OPEN;

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * All nodes, with their number, size and digest.
  *
  * <p>{@link #create}, {@link #update}, {@link #permit} and {@link #delete} maintain the totals, and notify the current
- * snapshot before they change a node.
+ * snapshot before they change a node. Call {@link #endTransaction} after a transaction that creates nodes. Confined to
+ * the member's thread.
  *
  * <p>The digest is a sum of hashes, and callers ask for it about once in a thousand transactions. A changed node
  * therefore leaves the sum. It is hashed again when a caller asks, or when enough changed nodes have accumulated. Its
@@ -23,10 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ZnodeTree {
 
-    /**
-     * The largest number of nodes outside the sum. It is so small that they are still in the processor's cache when
-     * they are hashed.
-     */
+    /** The most nodes outside the sum. So few are still in the processor's cache when they are hashed. */
     private static final int MAX_UNSUMMED = 64;
 
     final Znode root = new Znode(null, "", NodeKind.PERSISTENT);
@@ -36,6 +34,7 @@ final class ZnodeTree {
     /** The lists of children in which the present transaction has left its nodes out of order. */
     private final Set<Children> unsorted = new LinkedHashSet<>();
 
+    // The nodes that the leader may remove: containers that lost their last child or never had one, and TTL nodes.
     final Set<Znode> spentContainers = new LinkedHashSet<>();
     final Set<Znode> unusedContainers = new LinkedHashSet<>();
     final Set<Znode> ttlNodes = new LinkedHashSet<>();

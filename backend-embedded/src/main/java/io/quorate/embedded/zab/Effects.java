@@ -10,6 +10,9 @@ import java.util.List;
  * {@link #sendSnapshot}, keep the order of the calls, and so do the storage operations. Sends and storage operations
  * need no common order: if a message must not leave before an fsync, the peer sends it only after the completion of
  * that fsync.
+ *
+ * <p>A {@code generation} identifies the peer's present role. Each completion must repeat it, so that the peer can
+ * ignore those of earlier roles.
  */
 public interface Effects {
 

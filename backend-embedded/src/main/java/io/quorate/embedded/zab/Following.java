@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  * synchronization, it changes its log as the leader requests, and acknowledges when all of it is durable. In broadcast,
  * it logs, acknowledges and applies. Everything that it acknowledges or reports results from a completion of the
  * storage.
+ *
+ * <p>{@link ZabPeer} calls it during its steps, on one thread. {@code leader} and {@code sender} are positions (id
+ * minus one). {@code peer.look} ends this role, and starts an election. A <i>round</i> is a numbered heartbeat by which
+ * the leader confirms that it still leads.
  */
 final class Following extends Role {
 
@@ -32,7 +36,7 @@ final class Following extends Role {
 
     private StorageCompletion.DurableIndex durable;
 
-    /** The last index of the synchronization stream, once NEWLEADER has confirmed the end of the log. */
+    /** The last index of the synchronization stream; -1 until NEWLEADER has confirmed the end of the log. */
     private long syncEnd = -1;
 
     private long acknowledged = -1;
@@ -216,7 +220,7 @@ final class Following extends Role {
             return;
         }
         if (state.history().end().isAfter(m.end())) {
-            // The records that the leader lacks may include the admission of this disk.
+            // This log is more recent than the leader's, and may admit this disk. So do not halt.
             peer.look(0);
         } else {
             peer.replaced(state.disk(), m.disk());
@@ -282,6 +286,7 @@ final class Following extends Role {
         if (!isFromLeader(sender, m, m.epoch(), Phase.DISCOVERY)) {
             return;
         }
+        // Committed records in this log, and those in the snapshot, must stay.
         long floor = Math.max(
                 Math.min(peer.commitIndex(), end.index()), state.snapshot().index());
         InvariantViolation.require(
@@ -461,11 +466,13 @@ final class Following extends Role {
             unlogged.clear();
         }
         if (phase == Phase.BROADCAST) {
+            // The leader acknowledges only to a follower that forms a quorum with it, so two copies commit a record.
             peer.committed(Math.min(leaderAcknowledged, acknowledged));
             peer.applyThrough(end.index());
         }
         if (unansweredRound > 0) {
             pong(epoch, unansweredRound);
+            // The leader may not count an answer during synchronization, so the round is answered again later.
             answeredRound = phase == Phase.BROADCAST ? unansweredRound : 0;
             unansweredRound = 0;
         }

@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * The outline of a log: its base, the start of each epoch, and its end.
  *
- * <p>A follower reports it in ACKEPOCH. It is sufficient to find the last common record of two logs. Its invariants:
+ * <p>A follower reports it to a new leader (message ACKEPOCH). An epoch is the term of one leader, and begins with a
+ * NEWLEADER record. The outline is sufficient to find the last common record of two logs. Its invariants:
  *
  * <ol>
  *   <li>The log contains all records with indexes in {@code (base.index, end.index]}.

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>At the end of each step, the new records go to the storage and to the followers (<i>learners</i>). They are
  * durable later. Until then, the storage cannot return them, so this class keeps them for learners that join in the
- * meantime.
+ * meantime. Confined to the thread that steps the {@link ZabPeer}.
  */
 final class LeaderLog {
 
@@ -51,10 +51,7 @@ final class LeaderLog {
         return end;
     }
 
-    /**
-     * Returns the members and disks that count according to the log, including records that are not yet durable or
-     * committed.
-     */
+    /** Returns the members and disks that count, including changes that are not yet durable or committed. */
     Roster roster() {
         return roster;
     }

@@ -14,6 +14,9 @@ import java.util.TreeSet;
  *
  * <p>This class decides when each step happens. {@link Learners} has the followers and their quorums, {@link LeaderLog}
  * the log, {@link QuorumRounds} the pending reads, and {@link MemberChanges} the members and disks that count.
+ *
+ * <p>{@link ZabPeer} calls it during its steps, on one thread. A <i>learner</i> is a connected follower. A
+ * {@code sender} or {@code member} is a position (id minus one). {@code peer.look} ends this role.
  */
 final class Leading extends Role {
 
@@ -147,7 +150,7 @@ final class Leading extends Role {
             changes.promote();
             changes.raiseFormat();
         }
-        // A member that the leader waits for may be gone.
+        // A member whose ACKEPOCH was awaited may have been dropped above, which can decide the discovery.
         considerSynchronization();
     }
 
@@ -275,6 +278,7 @@ final class Leading extends Role {
     }
 
     private void offerEpoch(Learner learner) {
+        // A member that has promised a later epoch can never follow this one. A new election chooses a later epoch.
         if (chosenEpoch < learner.info.acceptedEpoch()) {
             peer.look(0);
         } else {
@@ -298,10 +302,7 @@ final class Leading extends Role {
         }
     }
 
-    /**
-     * Begins the synchronization if a quorum is not more recent than this member. Gives up if no such quorum is
-     * possible.
-     */
+    /** Begins to synchronize if a quorum is not more recent than this member; gives up if that is impossible. */
     private void considerSynchronization() {
         if (phase != Phase.DISCOVERY || !promised) {
             return;
@@ -348,6 +349,7 @@ final class Leading extends Role {
 
     /** Sends a learner the records that it lacks. From now on it receives every proposal, so that there is no gap. */
     private void synchronize(Learner learner) {
+        // Send the pending records first. Otherwise this learner would get them both in its stream and as a proposal.
         flush();
         if (log.sendTo(learner)) {
             learner.stage = Learner.Stage.SYNCHRONIZING;
@@ -483,10 +485,7 @@ final class Leading extends Role {
         unsuited = without;
     }
 
-    /**
-     * Hands over when all proposals are committed and applied. If that takes too long or no member can take over, this
-     * one keeps leading.
-     */
+    /** Hands over once all proposals are applied. Without a successor in time, this member keeps leading. */
     void considerHandOver() {
         if (handingOverSince == Long.MAX_VALUE) {
             return;

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * The followers of a leader, each as a {@link Learner}, for {@link Leading}. This class sends messages to them, and
  * decides whether a quorum has acknowledged a record or answered a heartbeat. A member's position is its id minus one.
  *
- * <p>The leader is not a learner. It counts in each quorum, because only a member that counts can lead.
+ * <p>The leader is not a learner. It counts in each quorum, because only a member that counts can lead. A learner is
+ * <i>active</i> once it has acknowledged the leader's whole history. Confined to the thread that steps the peer.
  */
 final class Learners {
 

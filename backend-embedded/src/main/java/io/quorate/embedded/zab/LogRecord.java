@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A record of the replicated log. A 64-bit hash chains it to the previous record.
  *
- * <p>The record is immutable as long as no code writes to the payload array, which is shared and never copied.
+ * <p>The payload array is shared and never copied, so no code may write to it. The only mutable part is the cached
+ * {@link #content}, which is confined to the thread that runs the members.
  */
 public final class LogRecord {
 

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>If a leader does not reach broadcast, its followers avoid it for a while.
  * </ol>
  *
- * <p>The role first lets the storage settle, because a vote refers to the log on the disk.
+ * <p>The role first lets the storage settle, because a vote refers to the log on the disk. {@link ZabPeer} calls it on
+ * one thread. Votes, {@code winner} and {@code successor} hold member ids; all other members are positions (id minus
+ * one).
  */
 final class Looking extends Role {
 
@@ -136,6 +138,7 @@ final class Looking extends Role {
             return;
         }
         int elected = established >= 0 ? established : election(own, voter);
+        // The oracle is the identity, except in simulations that overrule the election.
         int leader = ZabPeer.positionOf(peer.oracle.applyAsInt(ZabPeer.idOf(elected)));
         if (leader == peer.self && peer.quorum().includes(leader) && voter) {
             peer.transition(new Leading(peer, known, end));
@@ -212,6 +215,7 @@ final class Looking extends Role {
             winner = best.member();
             winnerSince = peer.now;
         }
+        // Wait a moment for a better vote, unless all have voted or the last leader has named the winner.
         boolean unanimous = votes == peer.quorum().members || isSuccessor(best);
         boolean waited = peer.now - winnerSince >= peer.config.finalizeTicks();
         return unanimous || waited ? ZabPeer.positionOf(winner) : -1;
@@ -222,6 +226,7 @@ final class Looking extends Role {
         return word != null && word.role() == RoleName.LEADING;
     }
 
+    /** Returns whether this member may be a candidate, by the first rule of the class comment. */
     private boolean isInContactWithQuorum(Vote own) {
         if (!peer.quorum().includes(peer.self)) {
             return false;
@@ -269,10 +274,7 @@ final class Looking extends Role {
         return best == null ? own : best;
     }
 
-    /**
-     * Returns whether a vote is better than the best one so far. Among equal logs, the successor that the last leader
-     * named wins.
-     */
+    /** Returns whether a vote beats the best so far. Among equal logs, the last leader's successor wins. */
     private boolean isPreferred(Vote vote, Vote best) {
         if (vote.hasSameLogAs(best) && isSuccessor(vote) != isSuccessor(best)) {
             return isSuccessor(vote);

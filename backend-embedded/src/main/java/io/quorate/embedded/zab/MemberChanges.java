@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * logs an ADMISSION that names the disk. When that record is safe, the leader notifies the member, which notes the
  * admission on its disk and counts from then on.
  *
- * <p>The package comment has the proofs.
+ * <p>A <i>learner</i> is a connected follower. Confined to the thread that steps the peer. The package comment has the
+ * proofs.
  */
 final class MemberChanges {
 
@@ -84,8 +85,8 @@ final class MemberChanges {
         MemberList present = members();
         MemberList next = present.after(change);
         if (next.equals(present) || !isLastComplete()) {
-            // The sender repeats its request until the change is complete. It cannot avoid an overlap with the last
-            // change, because the leader also changes the list by itself.
+            // Drop the request silently, because the sender repeats it. An overlap with the last change is not the
+            // sender's mistake: the leader also changes the list by itself.
             return;
         }
         String refusal = refusal(present, next, change);
@@ -102,7 +103,7 @@ final class MemberChanges {
         if (change.kind() == MemberChange.Kind.JOIN && ban.isPresent()) {
             return ban.get();
         }
-        // After a recovery several members join. Each of them can be removed, or moved before and after its promotion.
+        // While a member joins, only joining members may change (a recovery leaves several), and voters may move.
         boolean movesVoter = change.kind() == MemberChange.Kind.ADD && present.has(id, MemberList.Part.VOTER);
         for (int other : present.members().keySet()) {
             if (!movesVoter

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 
 /**
  * The members of an ensemble as a record of the log names them. The list counts from that record on, committed or not.
+ * Immutable.
  *
  * <p>The payload of a {@link RecordType#MEMBERS} record has one line for each member: {@code ID PART ADDRESS IDENTITY}.
  * A line {@code ID BANNED} follows for each banned id.
@@ -56,10 +57,7 @@ public record MemberList(SortedMap<Integer, Entry> members, SortedSet<Integer> b
             }
         }
 
-        /**
-         * Returns whether a text has a character up to {@code last}. Each first start runs this, and a stream would
-         * take longer.
-         */
+        /** Returns whether a string has a character up to {@code last}. A stream would slow down the start. */
         private static boolean has(String text, int last) {
             for (int i = 0; i < text.length(); i++) {
                 if (text.charAt(i) <= last) {

@@ -9,6 +9,10 @@ import java.util.Set;
  * <p>Each role handles the messages and completions that it expects. An unexpected message breaks the protocol, so the
  * member closes the connection. After an unexpected completion, it halts. This class itself is the role of a halted
  * member, which gets no more events.
+ *
+ * <p>All calls come from the thread that steps the peer: {@link #enter} first, then the events, with {@link #flush} at
+ * the end of each step and before {@link #leave}. A handler that starts a transition has ended its own role, and should
+ * check {@link ZabPeer#isCurrent} before it continues.
  */
 sealed class Role permits Looking, Following, Leading {
 

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The {@linkplain Phase phase} is ELECTION while looking. A follower or leader passes through DISCOVERY,
- * SYNCHRONIZATION and BROADCAST in this order. Each transition begins a new <em>role generation</em>.
+ * SYNCHRONIZATION and BROADCAST in this order. Each transition begins a new <em>role generation</em>. Storage requests
+ * carry it, so that completions for an earlier role are ignored.
  */
 public final class ZabPeer {
 
@@ -58,6 +59,7 @@ public final class ZabPeer {
     /** The number of the current role. */
     long generation;
 
+    // The number of ticks so far, which is the only clock.
     long now;
 
     long electionRound;
@@ -197,7 +199,7 @@ public final class ZabPeer {
             handling.run();
             role.flush();
             if (role instanceof Leading leading) {
-                // This step may have completed the preparations.
+                // This step may have applied the last proposal, for which a hand-over waits.
                 leading.considerHandOver();
             }
         } catch (InvariantViolation violation) {

@@ -71,6 +71,7 @@ final class ClientConnection {
     private Stage stage = Stage.NEW;
     private long session;
     private int timeoutMillis;
+    // The leader is reminded of the session when signNanos have passed since heardNanos, the last batch sent to it.
     private long signNanos;
     private long heardNanos;
     private int writesInFlight;
@@ -273,7 +274,7 @@ final class ClientConnection {
             }
             case OPEN -> request(frame, arrivalNanos);
             default -> {
-                // The client has asked for the end, or does not know of it yet.
+                // The connection is closing, so further requests are dropped.
             }
         }
     }
@@ -293,6 +294,7 @@ final class ClientConnection {
     // ---- the handshake
 
     private void connect(RecordInput input) throws IOException {
+        // Skip the protocol version.
         input.int32();
         long seen = input.int64();
         long timeoutMillis = Math.max(MIN_TIMEOUT_MILLIS, Math.min(MAX_TIMEOUT_MILLIS, input.int32()));
@@ -519,7 +521,7 @@ final class ClientConnection {
                         this::end);
     }
 
-    /** Reminds the leader of the session unless it has heard of it lately. */
+    /** Sends an empty batch as a sign of life, unless another batch went to the leader recently. */
     private void touchSession() {
         if (stage == Stage.OPEN && clients.ensemble().roundNanos() - heardNanos > signNanos) {
             submit(new Request.Batch(session, connection, List.of(), List.of()), result -> {});
@@ -527,8 +529,8 @@ final class ClientConnection {
     }
 
     /**
-     * Sends a batch to the leader. It keeps its place in the window until the leader answers, even if the connection
-     * ends.
+     * Sends a batch to the leader. It counts towards the member's limit on writes in flight until the leader answers,
+     * even if the connection ends.
      */
     private void submit(Request batch, Consumer<Result> outcome) {
         heardNanos = clients.ensemble().roundNanos();

@@ -42,6 +42,7 @@ final class ClientFrameReader {
                 break;
             }
             int length = ByteBuffer.wrap(partial).getInt(0);
+            // As a length, four lower-case letters exceed every limit, so the two cannot be confused.
             if (!begun && isWord(length)) {
                 wordRead = true;
                 frames.add(ByteBuffer.wrap(partial, 0, Integer.BYTES).slice());

@@ -93,6 +93,7 @@ final class ClientRead {
         }
     }
 
+    /** Writes the body of the reply, and returns its error code. After an error the caller discards the body. */
     int answer(int type, RecordInput input, RecordOutput output) {
         return switch (type) {
             case OpCode.EXISTS -> exists(input, output);
@@ -121,6 +122,7 @@ final class ClientRead {
         }
         boolean watch = input.flag();
         int error = stat(path, output);
+        // Unlike other reads, this one also watches a missing node, for its creation.
         if (watch && error != ErrorCode.NO_AUTH) {
             watches.watchData(path, client);
         }

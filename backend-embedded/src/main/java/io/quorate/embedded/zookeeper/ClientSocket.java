@@ -188,7 +188,7 @@ final class ClientSocket {
         onSent = task;
     }
 
-    /** Has everything sent in the next round of the loop. */
+    /** Schedules sending the output in the next round of the loop. */
     void sendSoon() {
         chargeOutput();
         if (!sending) {
@@ -246,10 +246,7 @@ final class ClientSocket {
         }
     }
 
-    /**
-     * Returns a task that does not keep a socket in the heap after it has left the budget. The selector keeps an open
-     * one.
-     */
+    /** Returns a task that closes the socket. The weak reference lets a closed one be collected before that. */
     private static Runnable closer(WeakReference<ClientSocket> socket) {
         return () -> Optional.ofNullable(socket.get()).ifPresent(ClientSocket::close);
     }
@@ -274,6 +271,7 @@ final class ClientSocket {
         }
     }
 
+    /** Logs why the connection is being closed. The port's thread calls this, too. */
     void refuse(MalformedDataException reason) {
         // The cause distinguishes a failed TLS handshake from a bad frame.
         resources

@@ -19,13 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a write request of a ZooKeeper client, a single operation or a {@code multi}, into operations for the leader,
- * and encodes the reply from the result.
+ * and encodes the reply from the result. Immutable.
  *
  * <p>Some operations are invalid whatever the state is, but an earlier one in the same {@code multi} may fail first. So
  * the leader gets a placeholder that always fails, and decides which error comes first.
  */
 final class ClientWrite {
 
+    // The position in this list is the value of ZooKeeper's create flags.
     private static final List<CreateMode> MODES = List.of(
             CreateMode.PERSISTENT,
             CreateMode.EPHEMERAL,
@@ -41,10 +42,7 @@ final class ClientWrite {
     /** Fails always, because the state holds none of ZooKeeper's own nodes. */
     private static final TreeOp FAILING = new TreeOp.Check(NodePath.ZOOKEEPER, TreeOp.ANY_VERSION);
 
-    /**
-     * The most heap of the access lists of one write. An entry of the scheme {@code auth} grows by a factor of
-     * thousands.
-     */
+    /** The most heap for the access lists of one write. Each {@code auth} entry expands to all identities. */
     private static final int MAX_ACCESS_BYTES = 8 << 20;
 
     /** An operation, the error that it fails with whatever the state is, and the limit that causes this error. */
@@ -92,7 +90,7 @@ final class ClientWrite {
      * Reads a request.
      *
      * @param client what the client has proven to be
-     * @throws MalformedDataException if the bytes are none
+     * @throws MalformedDataException if the bytes are not a valid request
      * @throws LimitReachedException if its access lists take too much memory
      */
     static ClientWrite read(int type, RecordInput input, Identities client) {
@@ -258,7 +256,7 @@ final class ClientWrite {
                 && exceeded.limit().isOfWholeState()
                 && items.stream()
                         .anyMatch(item -> AdapterNodes.contains(item.op().path()))) {
-            // This is Quorate's client. Any other one may be older than ZooKeeper 3.7, and not know the code.
+            // Only Quorate's client uses these paths. Others may predate ZooKeeper 3.7, and not know this code.
             return failed(0, ErrorCode.QUOTA_EXCEEDED);
         }
         if (!(result instanceof Result.Done)) {

@@ -12,8 +12,10 @@ import java.util.function.LongSupplier;
  * events cannot be postponed, and their number is the product of changes and watchers. Beyond the limit, the clients
  * that caused most of the work lose their connections. Confined to that loop.
  *
- * <p>Each watch that a change visits counts as an event, whether or not its client gets one. A round takes at most
- * {@link #MAX_SPENT}, {@link #SHARE} for each connection, and the watches of one more change.
+ * <p>Each watch that a change visits counts as an event, whether or not its client gets one. Above {@link #MAX_EVENTS},
+ * the heaviest connections close until an eighth is left. Their work is already done, so a second limit bounds the
+ * round: above {@link #MAX_SPENT}, each connection with more than {@link #SHARE} events closes. The caller counts
+ * first, and then calls {@link #enforce}.
  */
 final class EventWork {
 

@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 
 /**
  * Answers ZooKeeper's four-letter commands, such as {@code ruok}, {@code stat} and {@code mntr}, on the ensemble's
- * loop. An answer leaves out each metric that the port does not measure.
+ * loop. An answer leaves out each metric that the port does not measure. A caller is <i>trusted</i> if it may use the
+ * whole tree.
  *
  * @param caller the connection that sent the word; only its address and its certificate identify it
  */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The identities that a ZooKeeper client has authenticated with: its address, its certificate, and {@code digest}
  * credentials. The access lists of nodes are checked against them. Immutable.
  *
- * @param all the address first
+ * @param all the identities, beginning with the address
  * @param subtrees the part of the tree that they admit the client to
  */
 record Identities(List<Identity> all, Subtrees subtrees) {

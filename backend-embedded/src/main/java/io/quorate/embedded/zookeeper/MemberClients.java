@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 /**
  * The ZooKeeper clients that are connected to one member, and the state that their connections share, such as the
  * watches. It observes the member: each applied transaction fires watches, and the end of an epoch closes all
- * connections. Confined to the ensemble's loop.
+ * connections. Confined to the ensemble's loop, except for {@link #serves} and {@link #id}.
  */
 final class MemberClients implements Serving.Observer {
 
@@ -107,7 +107,7 @@ final class MemberClients implements Serving.Observer {
         return ensemble.isRunning(id);
     }
 
-    /** Returns the member if it serves. */
+    /** Returns the member if it serves. A restarted member is a new object, which this begins to observe. */
     Optional<Member> member() {
         Optional<Member> serving = ensemble.serving(id);
         serving.filter(member -> member != observed).ifPresent(member -> {
@@ -115,7 +115,7 @@ final class MemberClients implements Serving.Observer {
             window.clear();
             member.serving().observe(this);
         });
-        // Replies and events need them. They are kept from the first call on.
+        // This call makes the state record its changed nodes from now on. Replies and events need them.
         serving.ifPresent(member -> member.state().changedNodes());
         return serving;
     }

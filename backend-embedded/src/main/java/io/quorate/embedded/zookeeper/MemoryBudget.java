@@ -12,7 +12,8 @@ import java.util.function.LongSupplier;
  *
  * <p>A connection pauses while more than its {@linkplain #allowance allowance} waits. If that is not enough, the port
  * closes the worst consumers. Bytes in transit weigh more the longer they have waited, so a client that reads a large
- * node promptly outlasts clients that have stalled with less. Thread-safe.
+ * node promptly outlasts clients that have stalled with less. Thread-safe, but only the ensemble's loop may call
+ * {@link #enforce}, which closes connections.
  */
 final class MemoryBudget {
 

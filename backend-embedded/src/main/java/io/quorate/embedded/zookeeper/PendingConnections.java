@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * {@link MemberClients} closes the ones that this class returns. Confined to the ensemble's loop.
  *
  * <p>With TLS, each of them may cost a signature, and only a client with a trusted certificate gets as far as a
- * request. So an address is refused for a while if many of its connections send something and end before.
+ * request. So an address is refused for a while if many of its connections send something but end without a request.
  *
  * @param <C> a connection
  */
@@ -27,8 +27,7 @@ final class PendingConnections<C> {
      *
      * @param silence the time until the first request
      * @param connections the number of pending connections; if there are more, one of the address with the most leaves
-     * @param failures how many connections of one address may end without a request at once, and half as many each
-     *     second
+     * @param failures the count of failed connections at which an address is refused; each sweep forgives half as many
      */
     record Limits(Duration silence, int connections, int failures) {
 
@@ -88,7 +87,7 @@ final class PendingConnections<C> {
         }
         List<Map.Entry<C, Arrival>> suspects = HandshakeEviction.suspects(
                 List.copyOf(arrivals.entrySet()), each -> each.getValue().origin());
-        // The younger half may not have had the time to send anything.
+        // Prefer a silent one, but only from the older half: the others may not have had time to send anything.
         C leaving = suspects.subList(0, suspects.size() / 2).stream()
                 .map(Map.Entry::getKey)
                 .filter(isSilent)

@@ -32,7 +32,8 @@ import org.slf4j.Logger;
  * interface only.
  *
  * <p>One thread accepts connections and reads. It passes the requests to the ensemble's loop, which answers them. It
- * then runs that loop for a moment itself, which saves waking another thread.
+ * then runs that loop for a moment itself, which saves waking another thread. Any thread may call the public methods.
+ * The lists of addresses and members do not change after the start.
  */
 public final class PortServer implements AutoCloseable {
 
@@ -43,9 +44,7 @@ public final class PortServer implements AutoCloseable {
     private static final long JOIN_MILLIS = 10_000;
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /**
-     * How many connections with TLS begin before the others are read again. Each handshake takes about a millisecond.
-     */
+    /** How many TLS connections are accepted before the others are read again. Each takes about a millisecond. */
     private static final int HANDSHAKES_PER_ROUND = 16;
 
     private static final int CONNECTIONS_PER_ROUND = 256;

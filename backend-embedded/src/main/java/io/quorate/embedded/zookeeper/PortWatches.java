@@ -144,6 +144,7 @@ final class PortWatches {
      * @param withPersistent whether the request also names persistent watches
      */
     int set(RecordInput input, boolean withPersistent, ClientConnection client, Nodes nodes) {
+        // The client's last index, then the paths of its watches on data, on missing nodes, and on children.
         long seen = input.int64();
         for (String path : input.texts()) {
             if (!sendMissed(client, nodes, path, seen, Stat::mzxid, CHANGED)) {
@@ -184,6 +185,7 @@ final class PortWatches {
         children.add(path, client, Mode.PERSISTENT);
     }
 
+    /** Handles addWatch. ZooKeeper's modes are 0 persistent and 1 recursive. */
     int add(RecordInput input, RecordOutput output, ClientConnection client) {
         String path = input.text();
         int mode = input.int32();
@@ -201,6 +203,7 @@ final class PortWatches {
         return ErrorCode.OK;
     }
 
+    /** Handles checkWatches. ZooKeeper's types are 1 children, 2 data, 3 any, 4 persistent and 5 recursive. */
     int check(RecordInput input, ClientConnection client) {
         String path = input.text();
         int type = input.int32();
@@ -215,6 +218,7 @@ final class PortWatches {
         return found ? ErrorCode.OK : ErrorCode.NO_WATCHER;
     }
 
+    /** Handles removeWatches, with the types of {@link #check}. A persistent watch is in both tables. */
     int remove(RecordInput input, ClientConnection client) {
         String path = input.text();
         int type = input.int32();

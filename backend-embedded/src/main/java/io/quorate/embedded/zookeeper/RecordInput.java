@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes the fields of a ZooKeeper client's request, in the encoding of ZooKeeper's Jute library. It checks each
- * length against the remaining bytes before it allocates memory.
+ * length against the remaining bytes before it allocates memory, and throws a {@link MalformedDataException} otherwise.
+ * A length of -1 stands for {@code null}. Not thread-safe.
  */
 final class RecordInput {
 

@@ -70,13 +70,13 @@ final class RecordOutput {
         }
     }
 
-    /** Begins a frame and returns where. */
+    /** Reserves the length of a frame, and returns the position to pass to {@link #end}. Send nothing in between. */
     int begin() {
         int32(0);
         return size;
     }
 
-    /** Ends the frame that began there. */
+    /** Fills in the length of the frame that {@link #begin} started. */
     void end(int begin) {
         int32At(begin - Integer.BYTES, size - begin);
     }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the unanswered requests of a ZooKeeper client's connection in their order, and writes its replies and events.
- * Confined to the ensemble's loop.
+ * The oldest request is <i>due</i> once it has an answer. An <i>xid</i> is the client's number for a request; pings and
+ * events have fixed ones. Confined to the ensemble's loop.
  */
 final class ReplyQueue {
 
@@ -157,7 +158,7 @@ final class ReplyQueue {
     }
 
     private void reply(int xid, Answer answer) {
-        // An answer may send events, which come before it.
+        // Build the body separately: an answer may send events, which must precede the reply.
         RecordOutput body = clients.scratch();
         // An earlier answer may have failed halfway.
         body.clear();

@@ -39,6 +39,7 @@ final class RequestScheduler {
     private final ServedEnsemble ensemble;
     private final PriorityQueue<Task> ready = new PriorityQueue<>(
             Comparator.comparingLong((Task task) -> task.virtualNanos).thenComparingLong(task -> task.number));
+    // The used time of the task that ran last. A task that becomes ready starts from here at least.
     private long virtualNanos;
     private long lastNumber;
     private long roundNanos;
@@ -76,7 +77,7 @@ final class RequestScheduler {
     private void enqueue(Task task) {
         if (!task.queued) {
             task.queued = true;
-            // An idle connection saves no time for later.
+            // A connection earns no credit while it is idle.
             task.virtualNanos = Math.max(task.virtualNanos, virtualNanos);
             task.number = ++lastNumber;
             ready.add(task);

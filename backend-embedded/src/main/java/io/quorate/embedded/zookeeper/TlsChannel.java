@@ -28,6 +28,7 @@ final class TlsChannel {
 
     // Confined to the port's thread.
     private final ByteBuffer received;
+    // Whether the handshake is complete. From then on the port's thread encrypts only a final alert.
     private boolean open;
 
     /**

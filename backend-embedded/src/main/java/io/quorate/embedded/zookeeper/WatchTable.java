@@ -17,8 +17,8 @@ import java.util.function.Predicate;
  * data, and one for watches on children. Confined to the ensemble's loop.
  *
  * <p>The clients that a change concerns are found by its path and, if there are recursive watches, by the paths above
- * it. A change visits only those watches. The clients of a path are linked, so that a visit does not pass the slots of
- * clients that have left.
+ * it. A change visits only those watches. The clients of a path are in a linked map, because iterating a plain hash map
+ * also costs time for entries that were removed.
  */
 final class WatchTable {
 
@@ -59,7 +59,7 @@ final class WatchTable {
         if (mode == Mode.RECURSIVE) {
             recursive.computeIfAbsent(path, unused -> new LinkedHashSet<>(2)).add(client);
         }
-        // A hash table would keep its size after the watches have left the budget.
+        // Use a tree: a hash table never shrinks, and would keep memory that the budget no longer counts.
         if (paths.computeIfAbsent(client, unused -> new TreeSet<>()).add(path)) {
             client.hold(heapBytes(path));
         }

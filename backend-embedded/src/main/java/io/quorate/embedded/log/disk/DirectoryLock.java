@@ -39,6 +39,7 @@ public final class DirectoryLock {
     public static Closeable acquireWithoutTrace(Path directory) throws IOException {
         boolean wasEverLocked = Files.exists(directory.resolve(Names.JVM_LOCK), LinkOption.NOFOLLOW_LINKS)
                 && Files.exists(directory.resolve(Names.LOCK), LinkOption.NOFOLLOW_LINKS);
+        // Without the lock files no member has run here, and locking would have to create them.
         return wasEverLocked ? acquire(directory, StandardOpenOption.WRITE) : () -> {};
     }
 

@@ -71,7 +71,8 @@ public final class Sectors {
     }
 
     /**
-     * Counts the sectors that contain only zeros in a part of a file. The first sector does not count.
+     * Counts the sectors that contain only zeros in a part of a file. It skips the first sector, which holds the
+     * record's prefix with this count.
      *
      * @param position the beginning of the part in the buffer
      * @param offset the beginning of the part in the file

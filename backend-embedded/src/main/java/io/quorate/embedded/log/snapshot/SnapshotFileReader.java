@@ -13,10 +13,10 @@ import java.util.Arrays;
 
 /**
  * The content of a snapshot, verified while it is read. The reader throws a {@link CorruptStorageException} instead of
- * returning a byte of a damaged block, or the end of the stream if the digest of the whole content is wrong. Do not
- * rely on the content before that.
+ * returning a byte of a damaged block, or the end of the stream if the digest of the whole content is wrong. So rely on
+ * the content only after reading to its end.
  *
- * <p>Not thread-safe. It need not be the storage thread.
+ * <p>Any thread may use a reader, but only one at a time.
  */
 public final class SnapshotFileReader extends InputStream {
     private final String name;

@@ -13,8 +13,8 @@ import java.security.MessageDigest;
  * Writes a snapshot. Recovery ignores the file until {@link MemberStorage#publish} or {@link MemberStorage#install}
  * accepts it.
  *
- * <p>Not thread-safe. It need not be the storage thread. If a write fails, for example because the disk is full,
- * {@link #abandon} the snapshot. Other files are not affected.
+ * <p>Write the content, and then call {@link #finish}. Any thread may use a writer, but only one at a time. If a write
+ * fails, for example because the disk is full, {@link #abandon} the snapshot. Other files are not affected.
  */
 public final class SnapshotFileWriter extends OutputStream {
     private final Disk disk;

@@ -9,7 +9,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The snapshots in a data directory, oldest first. Only the storage thread changes them. Any thread may read them. */
+/**
+ * The snapshots in a data directory, oldest first. A snapshot is <i>verified</i> once it was read back intact in this
+ * run. Only verified ones make older files superfluous.
+ *
+ * <p>Only the storage thread adds and deletes snapshots, or calls {@link #newestBytes}. Any thread may list them, and
+ * note one as verified or damaged.
+ */
 public final class SnapshotStore {
     private final Disk disk;
     private final int keep;

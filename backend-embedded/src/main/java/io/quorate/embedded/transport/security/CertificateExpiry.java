@@ -25,7 +25,7 @@ final class CertificateExpiry {
 
     static final Duration WARNING = Duration.ofDays(30);
 
-    /** Warns in the last quarter of a short life. cert-manager renews a certificate when a third is left. */
+    /** Warns only in the last quarter of a lifetime, because cert-manager normally renews when a third is left. */
     private static final int PARTS_OF_LIFE = 4;
 
     private final LongSupplier wallMillis;

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The PEM files for a member's certificates.
+ * The PEM files for a member's certificates. It reads and checks them, and builds the TLS context. Immutable.
  *
  * @param certificate the member's certificate, followed by the intermediate ones
  * @param privateKey its private key in PKCS#8, PKCS#1 or SEC 1

@@ -31,6 +31,9 @@ import org.slf4j.Logger;
  *
  * <p>It checks the files before each connection, and reads them again if they have changed. Open connections remain. If
  * the new files are invalid, it raises an alert and keeps the last valid certificates.
+ *
+ * <p>Call {@link #open} first. Thread-safe, except that only the member's thread may call {@link #learn}. The monitor
+ * guards the context, the stamp of the files and the alert.
  */
 public final class TlsSecurity implements PeerSecurity {
 
@@ -184,6 +187,7 @@ public final class TlsSecurity implements PeerSecurity {
         return principals.getOrDefault(member, "");
     }
 
+    /** A whole subject, or this member's own key, needs no further check. Other programs may share a host name. */
     @Override
     public boolean isConclusive(PeerCertificate shown, int member) {
         return shown.subject().equals(identity(member)) || shown.key().equals(ownKey);

@@ -18,7 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 
-/** Checks which process answers at the address of a member. Thread-safe. The checks block for a few seconds at most. */
+/**
+ * Checks which process answers at the address of a member, by a <i>probe</i>: a handshake that opens no lasting
+ * connection. It confirms a caller's certificate, an address before the ensemble records it, and the recorded
+ * addresses. Thread-safe. The checks block for a few seconds at most.
+ */
 final class AddressChecks {
 
     private static final Logger log = EscapingLogger.of(TcpNetwork.class);
@@ -27,7 +31,7 @@ final class AddressChecks {
     /** The last check of a recorded address, and how many in a row have failed. */
     private record Checked(PeerAddress address, int failures, String reason) {
 
-        /** A single check also fails if the member stops at that moment. */
+        /** It takes two failures, because one check also fails if the member stops at that moment. */
         boolean isWrong() {
             return failures > 1;
         }
@@ -132,7 +136,7 @@ final class AddressChecks {
                 return true;
             }
         }
-        // The connection to a machine that is gone ends after the allowed silence.
+        // A dead machine's connection ends after the allowed silence. Wait half as long again to be sure of that.
         long limit = settings.now() + settings.silence().toNanos() * 3 / 2;
         while (network.isConnected(member) && settings.now() - limit < 0) {
             LockSupport.parkNanos(PAUSE_NANOS);

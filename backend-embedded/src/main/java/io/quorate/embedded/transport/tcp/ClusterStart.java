@@ -78,12 +78,13 @@ final class ClusterStart {
         }
     }
 
+    /** Returns whether the time for notices is over, including the handshakes that began within it. */
     private boolean hasListened() {
         if (settings.now() - listensUntil < 0 || network.hasHandshakeOlderThan(listensUntil)) {
             return false;
         }
         if (network.refusedConnections() > 0 && !extended) {
-            // A notice follows a refusal, on another connection.
+            // A refused member sends its notice on a new connection. Wait for that, but extend the time only once.
             extended = true;
             listensUntil = settings.now() + LISTEN_NANOS;
             return false;

@@ -11,9 +11,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
 
 /**
- * The reasons why connections to members fail. It also remembers which ones were logged, so that each is logged once
- * until a connection is stable. There are only a few kinds of reasons, so other members cannot fill the memory.
- * Thread-safe.
+ * Keeps the last reason why the connection to each member failed, for alerts. A <i>misconfiguration</i> needs an
+ * operator, and any other <i>failure</i> may end by itself. It also remembers which ones were logged, so that each is
+ * logged once until a connection is stable. There are only a few kinds of reasons, so other members cannot fill the
+ * memory. Thread-safe.
  */
 final class ConnectionFailures {
 

@@ -63,10 +63,7 @@ final class ConnectionRate {
         this.began = now;
     }
 
-    /**
-     * Marks an address as that of a member. If there are too many, it replaces another one, which returns when it is
-     * looked up again.
-     */
+    /** Marks an address as a member's. At the limit it evicts another, which its next lookup adds again. */
     void trust(InetAddress address) {
         if (!members.containsKey(address) && members.size() >= MAX_TRUSTED) {
             members.remove(members.keySet().iterator().next());

@@ -39,8 +39,8 @@ final class Dialer {
     private static final long FIRST_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /**
-     * The longest pause while a member's port is closed. A member that returns without data listens only for a short
-     * time.
+     * The longest pause while a member's port is closed. If that member returns without data, it waits only
+     * {@link ClusterStart#LISTEN_NANOS} for word of an existing cluster. Two attempts fit into that time.
      */
     private static final long CLOSED_PORT_BACKOFF_NANOS = ClusterStart.LISTEN_NANOS * 2 / 5;
 
@@ -95,7 +95,7 @@ final class Dialer {
                     reasons.forget(member);
                 }
             } else if (outcome == Outcome.PORT_CLOSED && member <= ZabConfig.MAX_VOTERS) {
-                // Members with larger ids never begin a cluster.
+                // Only ids up to MAX_VOTERS can begin a cluster, so only they need the short pause.
                 backoff = Math.min(backoff, CLOSED_PORT_BACKOFF_NANOS);
             }
             // The pause doubles with each failure, and half of it is random.
@@ -147,7 +147,7 @@ final class Dialer {
             reasons.refusedAsTwin.incrementAndGet();
         }
         if (refusal == Refusal.NOT_READY) {
-            // Both have accepted each other.
+            // The authentication succeeded, so the configuration is right. One end is just not ready yet.
             reasons.isCleared(member);
         } else if (refusal == Refusal.UNKNOWN_MEMBER && settings.members().isInvited(settings.member())) {
             reasons.isAway(member, address + ": it does not know this observer yet");
@@ -212,7 +212,8 @@ final class Dialer {
     }
 
     /**
-     * Asks a member for its standing, at each of its addresses until one answers. Blocks for a few seconds at most.
+     * Asks a member whether it has data (its {@link BootstrapStatus}), at each of its addresses until one answers.
+     * Blocks for a few seconds at most.
      *
      * @throws IOException if it cannot be reached, or one of the two refuses the other
      */
@@ -263,7 +264,7 @@ final class Dialer {
         Socket socket = connect(addressOf(member));
         pending.add(socket, settings.now());
         try (socket) {
-            // The caller may have no open port, whose thread would end the handshake.
+            // A port's thread normally enforces this limit, but an operator's process has no port.
             socket.setSoTimeout((int) TcpSettings.HANDSHAKE_LIMIT.toMillis());
             Handshake.Established established =
                     greet(settings.security().secure(socket, false), member, Handshake.Purpose.CHANGE);
@@ -277,7 +278,7 @@ final class Dialer {
         }
     }
 
-    /** Asks a member for its standing. Returns {@link BootstrapStatus#UNKNOWN} after a failure. */
+    /** Probes a member, and logs a failure. Returns {@link BootstrapStatus#UNKNOWN} after a failure. */
     BootstrapStatus ask(int member) {
         try {
             return probe(member).bootstrapStatus();

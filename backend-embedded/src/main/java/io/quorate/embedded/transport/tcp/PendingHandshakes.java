@@ -11,7 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * The connections whose handshake is in progress. Their number is limited.
  *
  * <p>Each has a total time limit, regardless of the bytes that it sends. If there are too many, the address that has
- * most of them loses its oldest one: an honest member needs only milliseconds. Thread-safe.
+ * most of them loses its oldest one: an honest member needs only milliseconds. The owner calls {@link #expire}
+ * regularly. Thread-safe: the thread whose {@link #remove} succeeds decides whether the socket is used or closed.
  */
 final class PendingHandshakes {
 
@@ -28,6 +29,7 @@ final class PendingHandshakes {
     /** Adds a connection, and returns whether another one was closed for it. */
     boolean add(Socket socket, long now) {
         since.put(socket, now);
+        // Check after adding, because a concurrent closeAll may have missed this socket.
         if (closed) {
             closeIfPending(socket);
         }

@@ -21,7 +21,8 @@ import org.slf4j.Logger;
  * there are no messages.
  *
  * <p>The {@linkplain TcpTransport transport} receives all messages in order, and finally one report that the connection
- * has ended.
+ * has ended. Only the member's thread sends; any thread may abort. After a burst of messages, the reading thread runs
+ * the member's loop itself (it <i>helps</i>), which saves waking another thread.
  */
 final class TcpLink {
 
@@ -36,6 +37,7 @@ final class TcpLink {
     final LinkWriter writer;
     private final long since;
     private final IncomingBudget budget;
+    // Guarded by this object: the bytes that wait for the member, and whether reports have stopped.
     private long incomingWeight;
     private boolean ended;
 

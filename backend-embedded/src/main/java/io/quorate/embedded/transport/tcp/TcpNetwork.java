@@ -41,7 +41,11 @@ import org.slf4j.Logger;
  * <p>One thread accepts connections. Each handshake has a thread of its own, of which there are at most
  * {@link TcpSettings#MAX_HANDSHAKES}. Only an authenticated connection reaches a {@link TcpTransport}. For each member
  * with a smaller id, another thread connects to it. These threads run until the port is closed. If the system has no
- * threads or file descriptors left, they try again. Thread-safe.
+ * threads or file descriptors left, they try again.
+ *
+ * <p>Between connections, the accepting thread <i>sweeps</i>: it enforces time limits and starts periodic checks. The
+ * times of the sweeps and checks are confined to it. Thread-safe, but call {@link #bind} once, and not during
+ * {@link #close}.
  */
 public final class TcpNetwork implements Network, Closeable {
 
@@ -189,9 +193,7 @@ public final class TcpNetwork implements Network, Closeable {
         return certificates.alert();
     }
 
-    /**
-     * Returns how often other members have refused this one because they are connected to another process with its id.
-     */
+    /** Returns how often others have refused this member because another process with its id is connected. */
     public long refusedAsTwin() {
         return reasons.refusedAsTwin.get();
     }
@@ -290,10 +292,7 @@ public final class TcpNetwork implements Network, Closeable {
         }
     }
 
-    /**
-     * Ends silent connections. If this thread comes late, the process may have been paused, and the delay does not
-     * count.
-     */
+    /** Ends silent connections. At most two intervals count, because this process may have been paused. */
     private void closeSilent() {
         long now = settings.now();
         long nanos = Math.min(now - lastSweep, TimeUnit.MILLISECONDS.toNanos(2L * sweepMillis));
@@ -305,8 +304,7 @@ public final class TcpNetwork implements Network, Closeable {
     }
 
     /**
-     * Looks up the names of the members. This one never connects to those with larger ids, and would take them for
-     * strangers.
+     * Resolves the members' names, so that those that this one never dials also get a member's rate limit.
      */
     private void lookUpNames() {
         List<PeerAddress> names = settings.members().all().values().stream()
@@ -504,10 +502,7 @@ public final class TcpNetwork implements Network, Closeable {
         }
     }
 
-    /**
-     * Starts a thread for each member with a smaller id, which connects to it. Tries again later if the system has no
-     * thread left.
-     */
+    /** Starts a thread that connects to each member with a smaller id. The next sweep retries a failed start. */
     private void startDialling() {
         TcpTransport owner = transport;
         for (int member : settings.members().all().keySet()) {
@@ -622,6 +617,7 @@ public final class TcpNetwork implements Network, Closeable {
         if (present != null) {
             present.shutdown();
         }
+        // Give the connections a moment to send their last messages, such as a hand-over.
         long limit = settings.now() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS) / 4;
         while (!leaving.stream().allMatch(TcpTransport::hasLeft) && settings.now() - limit < 0) {
             LockSupport.parkNanos(PAUSE_NANOS / 10);

@@ -73,17 +73,12 @@ public record TcpSettings(
         }
     }
 
-    /**
-     * Returns the number of bytes that may wait for a receiver. If more wait and it reads nothing for too long, the
-     * connection is closed.
-     */
+    /** Returns how many bytes may wait for a receiver that reads nothing, before its connection is closed. */
     long maxOutgoingBytes() {
         return Math.min(64L << 20, heapBytes / 16);
     }
 
-    /**
-     * Returns the number of bytes that may wait even for a receiver that reads slowly. It protects the sender's memory.
-     */
+    /** Returns how many bytes may wait even for a receiver that still reads. It protects the sender's heap. */
     long maxSlowBytes() {
         return Math.min(256L << 20, heapBytes / 8);
     }

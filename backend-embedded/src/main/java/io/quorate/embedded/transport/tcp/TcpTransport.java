@@ -27,8 +27,10 @@ import org.slf4j.Logger;
 /**
  * A member's TCP connections to the others, for one run of the member.
  *
- * <p>The member with the larger id connects to the other one, so there is one connection between two members. Only the
- * member's thread calls the methods of {@link Transport}, which return at once. Other threads add connections.
+ * <p>The member with the larger id connects to the other one, so there is one connection between two members. The
+ * member's thread calls the methods of {@link Transport}, which return at once. The port also calls two of them from
+ * its own threads: {@link #shutdown} when it closes, and {@link #reconnect} after the shutdown. Other threads add
+ * connections. The monitor guards {@code byMember}, {@code lastId}, {@code opened} and {@code shut}.
  */
 final class TcpTransport implements Transport {
 
@@ -291,8 +293,8 @@ final class TcpTransport implements Transport {
             replaced = byMember.put(link.member(), link);
             byId.put(link.id, link);
             unfinished.add(link);
-            // The member does not know yet that the connections in this map have ended. Report both events under the
-            // lock, so that it learns of the end first, and only once.
+            // The end of the replaced connection has not been reported yet. Queue it and the new connection under the
+            // lock, so that the member learns of the end first, and only once.
             if (replaced != null) {
                 replaced.silence();
                 reportEnd(replaced);
@@ -377,7 +379,7 @@ final class TcpTransport implements Transport {
         onArrival.run();
     }
 
-    /** Called once, when the threads of a connection have ended. */
+    /** Called once, when the reading thread of a connection ends or could not start. */
     synchronized void finished(TcpLink link) {
         unfinished.remove(link);
         notifyAll();

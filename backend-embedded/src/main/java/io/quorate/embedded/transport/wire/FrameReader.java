@@ -96,6 +96,7 @@ final class FrameReader {
         checksum.reset();
         int version = FrameFormat.IDENTITY_AT - FrameFormat.PREFIX_BYTES;
         checksum.update(frame.slice(frame.position(), version));
+        // The checksum covers the omitted fields too, at their place after the version.
         checksum.update(omitted);
         checksum.update(frame.slice(frame.position() + version, length - version));
         if ((int) checksum.getValue() != sum) {

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A proof is an HMAC with the cluster key. It covers the sender, the connection, and everything that both have sent,
  * including their new nonces. So an attacker cannot replay a proof, or return it to its author. With certificates, the
- * cluster key is optional, and the proofs are empty. A probe ends after WELCOME.
+ * cluster key is optional, and the proofs are empty. A probe ends after WELCOME. The <i>standing</i> is the acceptor's
+ * {@link BootstrapStatus}, and <i>list</i> is a hash of the initial members.
  *
  * <p>Both say which format is the newest that they know. On this connection, they use the older one. An end that no
  * longer knows that format refuses the other.
@@ -46,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * members of the same generation may join.
  *
  * <p>All frames have the {@link FrameFormat}, with at most {@link FrameFormat#HANDSHAKE_BYTES} until both ends are
- * authenticated. The caller limits the time.
+ * authenticated. The methods block, and the caller limits the time. An instance keeps no state of a connection, so
+ * threads may share it.
  */
 public final class Handshake {
 
@@ -76,6 +78,7 @@ public final class Handshake {
             List.of(BootstrapStatus.UNKNOWN, BootstrapStatus.NEW, BootstrapStatus.ESTABLISHED);
 
     public enum Purpose {
+        /** To open the lasting connection between two members. */
         JOIN,
         /** To ask for the other member's {@link BootstrapStatus}. */
         PROBE,
@@ -372,7 +375,7 @@ public final class Handshake {
             return Refusal.CERTIFICATE;
         } else if (!self.members().knows(peer.sender())
                 && hello.generation() > self.generation().current()) {
-            // If it became an observer, its generation would halt all members.
+            // This process has data of another recovery. As an observer, it would make all members halt as outdated.
             return Refusal.FOREIGN_RECOVERY;
         }
         return self.members().agreesWith(hello.listHash()) ? null : Refusal.MEMBER_LIST;

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
  * <p>Each connection has a thread that writes, and sends a keep-alive when there are no messages. Waking this thread
  * takes longer than writing a short message. Therefore the sending thread {@linkplain #flush writes} a short message
  * itself if this cannot block. Only one thread writes at a time, from the head of the queue, so the order is preserved.
- * Thread-safe, but only one thread may send.
+ * Thread-safe, but only one thread may send. The monitor guards the mutable fields, and is never held while writing.
  */
 public final class LinkWriter {
 
@@ -38,7 +38,7 @@ public final class LinkWriter {
     /** The largest number of messages that the sending thread writes itself. */
     private static final int DIRECT_MESSAGES = 8;
 
-    /** The largest number of their bytes. */
+    /** The most bytes that the sending thread writes itself. */
     private static final int DIRECT_BYTES = 8 << 10;
 
     private final String name;
@@ -61,6 +61,7 @@ public final class LinkWriter {
     /** The weight of the message that a thread is writing. */
     private long writingWeight;
 
+    // While the queue exceeds maxBytes: the count of written frames, and since when it has not changed.
     private long framesWhenOver;
     private long overSince;
     private boolean draining;
@@ -230,10 +231,7 @@ public final class LinkWriter {
         }
     }
 
-    /**
-     * Removes the chunks of a snapshot, and all later messages, which are useless without them. The connection ends
-     * before them.
-     */
+    /** Drops a queued snapshot, and all later messages, which are useless without it. */
     private void dropSnapshot() {
         long before = outgoing.stream()
                 .takeWhile(message -> !(message instanceof PeerMessage.SnapshotChunk))

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads messages from a connection, and assembles them from their parts. It holds only received data, at most one
- * message. Confined to the connection's reading thread.
+ * message. Confined to the connection's reading thread, except for the two counters of frames, from which the writer
+ * learns whether a write could block.
  */
 public final class MessageReader {
 
@@ -87,6 +88,7 @@ public final class MessageReader {
         } else if (!PeerMessageCodec.isKnown(type)) {
             throw new FrameException(Reason.UNKNOWN_TYPE, "no message has the type " + type);
         } else if (FrameFormat.isUrgent(type)) {
+            // An urgent frame may arrive between the parts of another message, so it leaves those alone.
             return PeerMessageCodec.read(type, frame.epoch(), frame.body());
         }
         ByteBuffer body = complete(frame.body());

@@ -9,16 +9,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes messages to a connection as frames. Not thread-safe. */
+/**
+ * Writes messages to a connection as frames. A long message is split into parts, and a long proposal into several
+ * proposals. Only one thread may write at a time.
+ */
 final class MessageWriter {
 
     /** The size above which a proposal is split. */
     private static final long PROPOSAL_BYTES = 1 << 20;
 
-    /**
-     * The largest buffer that a connection keeps while it has nothing to write. A leader may have dozens of
-     * connections.
-     */
+    /** The largest buffer that an idle connection keeps. A leader may have dozens of connections. */
     private static final int KEPT_BYTES = 128 << 10;
 
     private final FrameWriter frames;

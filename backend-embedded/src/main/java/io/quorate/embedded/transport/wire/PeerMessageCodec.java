@@ -15,7 +15,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Encodes messages between members as a type, an epoch and a body. Every message has exactly one form.
+ * Encodes messages between members as a type, an epoch and a body. Every message has exactly one form. The type numbers
+ * and the positions in {@code KINDS} are part of the wire format. A new type also needs a larger range in
+ * {@link #isKnown}. Stateless.
  *
  * <p>The chunks of a snapshot need no encoding: {@link MessageWriter} writes their bytes.
  */
@@ -109,6 +111,7 @@ final class PeerMessageCodec {
             output.flag(room.diskLow());
             output.number(room.stateBytes());
         }
+        // ToLeader is sealed, and Room is its last case.
         return ROOM;
     }
 

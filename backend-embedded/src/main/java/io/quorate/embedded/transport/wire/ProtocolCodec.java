@@ -18,7 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes the protocol's messages as a type, an epoch and a body.
+ * Encodes the messages of the ZAB protocol as a type, an epoch and a body. The type numbers and the positions in
+ * {@code ROLES} and {@code TYPES} are part of the wire format. Stateless.
  *
  * <p>The records of a proposal are consecutive. Therefore it contains only the index and the previous hash of the first
  * one, and the receiver computes the others. If the hash changes in transit, the receiver notices it when it appends
@@ -239,6 +240,7 @@ final class ProtocolCodec {
             byte[] payload = input.raw(input.count(TreeLimits.HARD_TXN_BYTES));
             LogRecord record = new LogRecord(recordEpoch, index + i, hash, type, payload);
             if (type != RecordType.TXN) {
+                // Parse the payload only to refuse a malformed one before it reaches the log.
                 Roster.EMPTY.after(record);
             }
             records.add(record);

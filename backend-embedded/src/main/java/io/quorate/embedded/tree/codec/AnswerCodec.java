@@ -10,7 +10,11 @@ import io.quorate.embedded.tree.txn.TreeLimits;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes a leader's answers: the results that are part of the replicated state, and the refusals that are not. */
+/**
+ * Encodes a leader's answers: the results that are part of the replicated state, and the refusals that are not. An
+ * answer begins with one of the first five codes. After {@code KNOWN}, a stored result follows with one of the other
+ * codes. All codes are part of the wire format or the log. Stateless.
+ */
 public final class AnswerCodec {
 
     private static final int KNOWN = 0;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Decodes all formats of this package and the messages between members.
  *
  * <p>It trusts no input. It compares each length with a bound and with the remaining bytes before it allocates memory,
- * and reports every violation by a {@link MalformedDataException}.
+ * and reports every violation by a {@link MalformedDataException}. Not thread-safe.
  */
 public final class BinaryInput {
 
@@ -140,7 +140,7 @@ public final class BinaryInput {
         return value;
     }
 
-    /** Reads a signed number. */
+    /** Reads a signed number in zigzag encoding: the lowest bit is the sign. */
     public long signed() {
         long value = number();
         return (value >>> 1) ^ -(value & 1);

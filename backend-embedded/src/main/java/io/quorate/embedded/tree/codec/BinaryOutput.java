@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes all formats of this package and the messages between members into a growing array.
  *
- * <p>A number takes one byte for each seven bits, the lowest first, in the shortest possible form.
+ * <p>A number takes one byte for each seven bits, the lowest first, in the shortest possible form. {@link BinaryInput}
+ * reads each form. Not thread-safe.
  */
 public final class BinaryOutput {
 
@@ -73,7 +74,7 @@ public final class BinaryOutput {
         bytes[size++] = (byte) rest;
     }
 
-    /** Writes a signed number. */
+    /** Writes a signed number in zigzag encoding, so that a small negative one is short. */
     public void signed(long value) {
         number((value << 1) ^ (value >> 63));
     }

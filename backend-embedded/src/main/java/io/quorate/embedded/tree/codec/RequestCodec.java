@@ -17,7 +17,10 @@ import io.quorate.embedded.tree.txn.Txn;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes requests as members send them to their leader. Each request has exactly one form. */
+/**
+ * Encodes requests as members send them to their leader. Each request has exactly one form: a type code, and then its
+ * fields. The codes are part of the wire format. A bound on a string of n characters is 3n bytes of UTF-8. Stateless.
+ */
 public final class RequestCodec {
 
     private static final int OPEN_SESSION = 1;
@@ -270,7 +273,7 @@ public final class RequestCodec {
         String path = input.text(TreeOp.MAX_PATH_BYTES);
         Bytes value = readValue(input);
         CreateMode mode = input.constant(CreateMode.values(), "create mode");
-        // The number may be the whole name. The creation of the root fails, but the leader says how.
+        // A sequential path may end in a slash, since its number follows. The root passes, for the leader to refuse.
         if (!path.equals(Paths.ROOT) && !Paths.isWalkable(mode.isSequential() ? path + '0' : path)) {
             throw new MalformedDataException("a node to be created has no valid path");
         }

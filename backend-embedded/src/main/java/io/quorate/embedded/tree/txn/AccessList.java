@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Says who may do what with a node, as ZooKeeper's access control lists do. It binds the clients of a ZooKeeper port.
  * The sessions of this process may read and change every node.
  *
- * <p>Immutable. One request may use the same list thousands of times, so a list caches what it computes from all its
- * grants.
+ * <p>Immutable and thread-safe. One request may use the same list thousands of times, so a list computes its size and
+ * digest once, and a large one caches its last check.
  */
 public final class AccessList {
 

@@ -80,7 +80,7 @@ public final class Paths {
         return depth;
     }
 
-    /** Returns whether a node may have a {@link Key}. Clients without keys can create others. */
+    /** Returns whether a path may be a {@link Key}. ZooKeeper clients can also create longer or reserved ones. */
     public static boolean mayBeKey(String path) {
         int end = 1 + RESERVED.length();
         boolean reserved = path.startsWith(RESERVED, 1) && (path.length() == end || path.charAt(end) == '/');

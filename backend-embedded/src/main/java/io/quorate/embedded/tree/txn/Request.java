@@ -118,7 +118,7 @@ public sealed interface Request {
         long connection();
     }
 
-    /** Makes a connection the only one over which a session is heard. */
+    /** Makes a connection the only one from which the leader accepts requests of the session. */
     record Claim(long session, long connection) implements Unnumbered {}
 
     /**

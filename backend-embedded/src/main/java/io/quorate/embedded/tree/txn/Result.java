@@ -101,7 +101,7 @@ public sealed interface Result {
     /** The session does not exist any more. The request changed nothing. */
     record SessionGone() implements Result {}
 
-    /** The session is heard over another connection only, and nothing was changed. */
+    /** The session has moved to another connection, so the request from the old one changed nothing. */
     record Moved() implements Result {}
 
     /**

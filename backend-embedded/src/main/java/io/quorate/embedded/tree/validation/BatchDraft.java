@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the operations of a ZooKeeper client's write, a {@link Request.Batch}, and adds their changes to the
- * transaction that the leader is building. Each operation sees the effects of those before it.
+ * transaction that the leader is building. Each operation sees the effects of those before it. Confined to the member's
+ * thread.
  *
  * @param client what the client has proven to be
- * @param revisions the revisions that the batch has stated so far
+ * @param revisions the exact revisions that a Quorate client expects. It sends them in an update within the batch,
+ *     because a ZooKeeper version starts again at 0 when a node is created again
  */
 record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions revisions) {
 
@@ -24,7 +26,7 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions
         this(draft, client, new StatedRevisions());
     }
 
-    /** Drafts all operations; returns why the first one fails that does, or {@code null}. */
+    /** Drafts all operations; returns the first failure, or {@code null}. After a failure, undo the draft. */
     @Nullable
     Result add(List<TreeOp> ops) {
         for (int i = 0; i < ops.size(); i++) {
@@ -90,10 +92,7 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions
                 : new Result.Failed(Result.Reason.UNEXPECTED_REVISION, position);
     }
 
-    /**
-     * Returns why an operation on a node fails, or {@code null}. It needs a permission of the node itself or of its
-     * parent.
-     */
+    /** Returns why an operation fails, or {@code null}. {@code guard} is the node whose access list applies. */
     private @Nullable Result check(
             int position, @Nullable PendingNode guard, int permission, @Nullable PendingNode node, int version) {
         if (guard != null && !guard.access.allows(client, permission)) {

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A change takes effect in the pending state at once, where the next one sees it. If the request fails, the leader
  * {@linkplain #undo undoes} the draft; otherwise it {@linkplain Pending#add adds} the draft to the pending state.
+ *
+ * <p>The <i>pending state</i> is the applied state plus all proposals. A <i>shadow</i> is a node's changed copy in it.
+ * A method that returns a {@link Result} returns {@code null} on success, and {@code position} is the number of the
+ * operation that a failure names. Confined to the member's thread.
  */
 final class Draft {
 

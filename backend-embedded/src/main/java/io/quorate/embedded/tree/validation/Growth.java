@@ -7,8 +7,8 @@ import io.quorate.embedded.tree.txn.TreeLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the data that one transaction adds, and refuses it before the state is completely full. Data is each node that
- * stays when its session ends.
+ * Counts the data that one transaction adds, and refuses it before the state is completely full. <i>Data</i> is each
+ * node that is neither owned by a session nor a container.
  *
  * <p>A client needs room to remove data: a consumer creates a ticket, and replaces a task by a slightly larger version.
  * So new data stops first, then small changes, then small replacements. Only tickets, other nodes of sessions, and
@@ -19,7 +19,7 @@ final class Growth {
     /** The most bytes of data that a small change or replacement adds. */
     private static final int SMALL_BYTES = 512;
 
-    // The parts of a limit that each kind of transaction must leave free.
+    // How many 64ths of a limit each kind of transaction must leave free.
     private static final int PARTS = 64;
     private static final int FREE_AFTER_NEW_DATA = 4;
     private static final int FREE_AFTER_SMALL_CHANGE = 3;

@@ -17,10 +17,14 @@ import java.util.Map;
  * <p>The room that {@link Growth} keeps is gone if a smaller heap lowers the limit, or if the members' own clients fill
  * the part that port clients may use. So the leader still accepts small tickets and replacements, and counts their
  * bytes until the clients free as many. A new leader counts from zero.
+ *
+ * <p>The validator has one instance for the members' own clients, and one for ZooKeeper (<i>port</i>) clients. After a
+ * refusal it asks {@link #appliesTo}, drafts again without the limit, and asks {@link #admit}. It reports its proposals
+ * to {@link #proposed}. Confined to the member's thread.
  */
 final class Overrun {
 
-    /** The part of the state's limit by which the clients may exceed theirs. */
+    /** The clients may exceed their limit by this fraction (1/n) of the state's limit. */
     private static final int PARTS = 128;
 
     /** The most bytes that one transaction may add. */

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The changes that all proposals of this leadership make to the applied state.
  *
  * <p>Each changed node or session shadows the applied one until the proposal is applied. No other object knows of the
- * proposals, so dropping this one forgets them all.
+ * proposals, so dropping this one forgets them all. The leader validates each request against this view. Confined to
+ * the member's thread.
  */
 final class Pending {
 
@@ -127,6 +128,7 @@ final class Pending {
 
     private void forget(String path, long index) {
         PendingNode shadow = nodes.get(path);
+        // A later proposal has changed the node again, and its shadow must stay.
         if (shadow == null || shadow.index != index) {
             return;
         }

@@ -50,6 +50,7 @@ public final class Validator {
     private final TreeLimits configured;
     private TreeLimits limits;
     private TreeLimits portLimits;
+    // ZooKeeper (port) clients get lower limits, so that room remains for the members' own clients.
     private final Reserve reserve = new Reserve();
     private final Overrun overrun = new Overrun();
     private final Overrun portOverrun = new Overrun();
@@ -62,7 +63,7 @@ public final class Validator {
      */
     private final Map<ByteBuffer, Long> sessions = new HashMap<>();
 
-    /** The connection over which each session is heard that does not number its operations. */
+    /** For each session of a ZooKeeper client, the only connection whose requests are accepted. */
     private final Map<Long, Long> connections = new HashMap<>();
 
     private long unusedBeforeMillis = Long.MIN_VALUE;
@@ -406,7 +407,7 @@ public final class Validator {
     }
 
     private static @Nullable Result draftBatch(Request.Batch batch, Draft draft) {
-        // Other servers may have admitted the clients to larger values than this ensemble's own.
+        // ZooKeeper clients expect ZooKeeper's limit on values, which is above that of the members' own clients.
         draft.maxDataBytes = TreeLimits.HARD_DATA_BYTES;
         return new BatchDraft(draft, batch.client()).add(batch.ops());
     }
@@ -476,6 +477,7 @@ public final class Validator {
 
     /** Returns whether a transaction may be too large, by an upper estimate that avoids encoding it. */
     private boolean mayExceed(Txn.Write write) {
+        // Generous allowances: for the fixed fields, for three bytes of UTF-8 per character, and for each change.
         long bytes = 4096;
         for (NodeChange change : write.changes()) {
             bytes += 3L * change.path().length() + 32;
