@@ -56,8 +56,8 @@ import java.util.concurrent.CompletableFuture;
  * their owners. {@link Quorate#admin()} returns the instance of a client. Safe for use by many threads.
  *
  * <p>A blocking method returns at the latest after the operation timeout. If the time is over, a read throws
- * {@link TimeoutExceededException}, and a change {@link OutcomeUnknownException} because it may have happened. So may a
- * change that ends with an {@link InterruptedException}. Once the client is closed, each method throws
+ * {@link TimeoutExceededException}, and a change {@link OutcomeUnknownException} because it may have happened. A change
+ * that ends with an {@link InterruptedException} may have happened too. Once the client is closed, each method throws
  * {@link SessionClosedException}. The future of an {@code Async} method fails in the same ways, and completes on the
  * callback executor.
  */
@@ -174,6 +174,7 @@ public final class Admin implements RecipeHost {
      * publish.
      */
     public List<AuditRecord> auditLog() throws InterruptedException {
+        // Here and below, AdminRequests applies the operation timeout.
         return context.awaitForever(requests::auditLog);
     }
 
@@ -333,6 +334,7 @@ public final class Admin implements RecipeHost {
         return requests.delete(
                 inWords(kind) + " '" + name + "'",
                 roots.stream().map(root -> RecipeKeys.moved(key, first, root)).toList(),
+                // A generator's values are its floor in blocks, or empty. Only a floor above 0 must be kept.
                 value -> kind == Kind.ID_GENERATOR && !value.utf8().matches("0?"),
                 rejoinTime);
     }

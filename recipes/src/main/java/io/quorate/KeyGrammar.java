@@ -19,6 +19,7 @@ final class KeyGrammar {
      * @param added the length of the prefix before the caller's own text; positions in messages leave it out
      */
     static void check(String path, int added) {
+        // A character takes at least one byte, so this refuses a huge string without scanning it.
         if (path.length() > Key.MAX_BYTES) {
             throw refusal(
                     path,

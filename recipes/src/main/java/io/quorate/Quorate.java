@@ -274,7 +274,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
     /**
      * Returns a generator of ids that are unique among all clients that use the same name on the same backend and
-     * namespace. {@link IdGenerator#of} takes a floor.
+     * namespace. To continue ids from another source, use {@link IdGenerator#of}.
      */
     public IdGenerator idGenerator(String name) {
         return IdGenerator.of(this, name, 0);

@@ -46,7 +46,7 @@ record BarrierState(long revision, long roundRevision, Round round, List<Entry> 
         return tickets.stream().anyMatch(each -> each.key().equals(ticket));
     }
 
-    /** Returns whether the party of a ticket is asked for a sign of life. */
+    /** Returns whether the party of a ticket is asked to prove that it is alive; see {@link Namesakes}. */
     boolean isAsked(Key ticket) {
         return tickets.stream().anyMatch(each -> each.key().equals(ticket) && Namesakes.isAsked(each));
     }
@@ -56,7 +56,7 @@ record BarrierState(long revision, long roundRevision, Round round, List<Entry> 
         return tickets.stream().filter(each -> round.has(each.key())).toList();
     }
 
-    /** Returns the first ticket that waits for the next round. */
+    /** Returns the first ticket that waits for the next round. There must be one. */
     Entry firstWaiting() {
         return tickets.stream()
                 .filter(each -> !round.has(each.key()))

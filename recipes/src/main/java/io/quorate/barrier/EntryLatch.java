@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Implements {@link DistributedCountDownLatch}. Counting a part down creates a persistent entry with the part's name
- * below the latch's key. A waiter watches that key until it has enough children.
+ * below the latch's key. A waiter watches that key until it has enough children. Immutable.
  */
 final class EntryLatch implements DistributedCountDownLatch {
 
@@ -104,6 +104,7 @@ final class EntryLatch implements DistributedCountDownLatch {
         requireNonNull(timeout, "timeout");
         context.ensureNotInEventLoop();
         try (Watcher<SortedMap<Key, Entry>> watcher = watch()) {
+            // Let the first read take longer than a very short timeout, so that an open latch always passes.
             if (ShortTimeouts.isShort(timeout)) {
                 watcher.await(any -> true, ShortTimeouts.extend(context, timeout));
             }

@@ -22,9 +22,10 @@ import java.util.regex.Pattern;
  * still exists.
  *
  * <p>Two tickets with the same owner name and different sessions may also belong to two living processes. So the
- * earlier ticket is not removed. Its party is asked for a sign of life, and no round begins with it before it has
- * answered or its session has ended. The label of a ticket contains hashes of the name and the session, so that a party
- * without a namesake reads no values. Default names are compared without the parts that a restart changes.
+ * earlier ticket is not removed. The other parties add a field to it, which its party removes as a <i>sign of life</i>,
+ * and no round begins with it before it has answered or its session has ended. The label of a ticket contains hashes of
+ * the name and the session, so that a party without a namesake reads no values. Default names are compared without the
+ * parts that a restart changes.
  */
 final class Namesakes {
 
@@ -41,6 +42,7 @@ final class Namesakes {
         return "n" + hash(name.hashCode()) + hash(session.value());
     }
 
+    /** Returns five hexadecimal digits by Fibonacci hashing. All clients of a barrier must compute the same. */
     private static String hash(long value) {
         return HexFormat.of().toHexDigits(value * 0x9E3779B97F4A7C15L).substring(0, 5);
     }

@@ -87,9 +87,11 @@ final class Party extends Recipe implements Arrival {
     private @Nullable Session watchSession;
     private @Nullable QuorateException watchFailure;
     private @Nullable BarrierState state;
+
+    /** Counts the batches, so that a commit can tell whether a new state arrived while it was in flight. */
     private long batches;
 
-    /** The revision from which on a state shows what has become of the ticket. */
+    /** The revision that created the ticket or opened its round. An older state would wrongly lack either. */
     private long known;
 
     /** The ticket that existed when this party began to watch the queue. */

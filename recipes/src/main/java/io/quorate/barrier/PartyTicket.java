@@ -35,7 +35,8 @@ final class PartyTicket {
         /**
          * Called when the ticket exists.
          *
-         * @param round the entry of the queue, which was read together with the request; empty after a first ticket
+         * @param round the entry of the queue, which was read together with the request; empty except for the first
+         *     ticket
          */
         void onTicket(Ticket ticket, CompletableFuture<Optional<Entry>> round);
 

@@ -92,7 +92,7 @@ final class QuietWait implements Subscription {
         }
     }
 
-    /** Stops waiting, without a call. */
+    /** Stops waiting, without calling {@code onEnd}. */
     @Override
     public void close() {
         isOver = true;

@@ -30,7 +30,10 @@ final class StageTimeout {
     private Duration timeout = Duration.ZERO;
     private @Nullable TimeoutExceededException exceeded;
 
-    /** Whether the timeout is {@linkplain ShortTimeouts short}, and waits for the backend before it begins. */
+    /**
+     * Whether the timeout is {@linkplain ShortTimeouts too short} for a round trip, and so begins only once the backend
+     * has answered.
+     */
     private boolean isDeferred;
 
     /**
@@ -62,6 +65,7 @@ final class StageTimeout {
         timeout = stageTimeout;
         isDeferred = ShortTimeouts.isShort(timeout);
         Duration total = ShortTimeouts.extend(context, timeout);
+        // Reserve the last quarter for giving up, but at most MAX_RESERVE.
         expireAfter(total.minus(Collections.min(List.of(total.dividedBy(4), MAX_RESERVE))));
     }
 

@@ -134,7 +134,10 @@ public final class AdminRequests {
                                 owner -> sessions.endSession(session).thenCompose(ended -> recordEnd(session, owner))));
     }
 
-    /** Returns the owner name of a session, or empty if it has ended. A failure must not prevent its end. */
+    /**
+     * Returns the owner name of a session for the audit record; empty if the session has ended. If the lookup fails,
+     * returns the empty string, so that the operator can still end the session.
+     */
     private CompletableFuture<Optional<String>> ownerOf(SessionId session) {
         return context.session()
                 .thenCompose(own -> backend().sessions())

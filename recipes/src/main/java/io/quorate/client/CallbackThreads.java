@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 
 /**
  * The daemon threads of a client. They run the tasks of elections, the callbacks unless the user has brought an
- * executor, and the delays that no session can count. A thread starts when a task needs it, and ends when it has been
+ * executor, and a timer that works without a session. A thread starts when a task needs it, and ends when it has been
  * idle for a while.
  *
  * <p>They have the context class loader of the code that opened the client. The thread that starts one may belong to a
@@ -124,7 +124,7 @@ final class CallbackThreads {
     /** Waits for callbacks that still run, but not for one that takes longer than the limit. */
     void awaitEnd(Duration limit) {
         try {
-            // Converts to the largest number there is if the limit is longer than that.
+            // Unlike toNanos(), this conversion saturates instead of throwing.
             executor.awaitTermination(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -77,7 +77,9 @@ public final class ClientLifecycle {
         context.shared(ClientResources.class, client -> new ClientResources(threads::contains));
     }
 
-    /** Prefers the session's timer, because that needs no thread which could be refused as well. */
+    /**
+     * Schedules the retry of a refused task. Prefers the session's timer, which needs no new thread that could fail.
+     */
     private Subscription scheduleWithoutThread(Runnable task, Duration delay) {
         Session session = sessions.openSession();
         return session == null ? delays.schedule(task, delay) : SessionTimer.start(session, task, delay);

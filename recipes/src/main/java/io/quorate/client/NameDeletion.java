@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * client uses the name, or if the data has a <i>floor</i>: the stored minimum that keeps generated ids from repeating.
  *
  * <p>One commit deletes all data together with the empty queues. It therefore fails if a client has changed the data or
- * entered one of these queues since the read. No guard requires that a key is absent, so the deletion first creates a
- * missing queue.
+ * entered one of these queues since the read. A commit cannot require that a key is absent, so the deletion first
+ * creates a missing queue. It waits for the rejoin time before the commit, so that an instance of a job that is between
+ * two runs can enter the queue and prevent the deletion.
  */
 final class NameDeletion {
 
@@ -122,7 +123,7 @@ final class NameDeletion {
         // The audit record takes one operation.
         int room = Math.max(1, session.capabilities().maxCommitSize() - 1);
         if (entries.size() > room) {
-            // The deepest entries are the empty queues of shards.
+            // Too many for one commit. Delete the deepest entries first, which are the empty queues of shards.
             return session.commit(deleting(entries.subList(0, Math.min(room, entries.size() - room))))
                     .thenCompose(done -> attempt(session));
         }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * A session that was requested, and the callers that wait for it. They receive it one after the other, in the order of
  * their calls.
  *
- * <p>One future for all of them would reverse this order, because a {@link CompletableFuture} runs its dependents last
- * come first. Of several callers that want a lock before the session is open, the last one would be the first in the
+ * <p>One future for all of them would reverse this order, because a {@link CompletableFuture} runs its dependents in
+ * reverse order. Of several callers that want a lock before the session is open, the last one would be the first in the
  * queue. Safe for use by many threads.
  */
 final class OpeningSession {
@@ -68,13 +68,13 @@ final class OpeningSession {
         return session != null && !session.state().isTerminal();
     }
 
-    /** The session is there. */
+    /** Passes the session to the waiting callers, on this thread. Call either this method or {@link #failed}, once. */
     void opened(Session session) {
         outcome.complete(session);
         notifyWaiting(mine -> mine.complete(session));
     }
 
-    /** There will be no session. */
+    /** Fails the waiting callers, on this thread. */
     void failed(Throwable cause) {
         outcome.completeExceptionally(cause);
         notifyWaiting(mine -> mine.completeExceptionally(cause));

@@ -22,8 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Finds out which namespaces of a backend are used. It lists a bounded number of keys, level by level, and writes
- * nothing. One thread at a time processes the results.
+ * Finds out which namespaces of a backend are used, so that a tool can detect a mistyped one. The result is a
+ * {@link Place}; the <i>location</i> is the absolute key of the session's own namespace. It lists a bounded number of
+ * keys, level by level, and writes nothing. One thread at a time processes the results.
  */
 public final class PlaceSurvey {
 
@@ -167,6 +168,10 @@ public final class PlaceSurvey {
         return new Place(name, location, isUsed, hasOnlyCommands, List.copyOf(used), otherSessions);
     }
 
+    /**
+     * Returns whether a child is evidence that its parent is a namespace in use. A name such as {@code services} may be
+     * a recipe's root or the parent of other namespaces, so it counts only if no used namespace lies below it.
+     */
     private boolean showsUse(Key namespace, Key child, Set<Key> used, int otherSessions) {
         if (child.name().equals(AuditLog.ROOT.name()) || child.name().equals(Generation.KEY.name())) {
             // A command with a mistyped namespace leaves them, too.

@@ -18,19 +18,19 @@ import org.slf4j.Logger;
 /**
  * Runs a client's callbacks on its own threads or on the user's executor.
  *
- * <p>A refused task is a delay: {@link #execute} keeps a task that the executor does not take, be it because a pool is
- * full or because the process can start no more threads, and submits it again until the executor takes it or the client
- * is closed. State machines can therefore rely on each task.
+ * <p>The executor may refuse a task, because its pool is full or the process can start no more threads.
+ * {@link #execute} then keeps the task, and submits it again until the executor takes it or the client is closed. A
+ * refusal therefore only delays a recipe. Safe for use by many threads; the lock guards the refused tasks.
  *
- * <p>It also knows which threads run its callbacks: a callback that waits may wait for what only the next callback
- * does.
+ * <p>It also records which threads run its callbacks. Methods such as {@code close()} do not wait on those threads,
+ * because they could wait for a callback that is queued after the running one.
  */
 final class RetryingExecutor implements CallbackExecutor {
 
     /** How long to wait before a refused task is submitted again. */
     static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** How many refused tasks are kept; callers have to keep what goes beyond. */
+    /** How many refused tasks are kept. Beyond that, {@link #execute} throws. */
     static final int MAX_REFUSED = 4096;
 
     private static final Logger log = EscapingLogger.of(RetryingExecutor.class);
@@ -61,8 +61,8 @@ final class RetryingExecutor implements CallbackExecutor {
     /**
      * Runs a task, later if the executor refuses it now.
      *
-     * @throws RejectedExecutionException if the task cannot be kept either, because too many wait already or no thread
-     *     can be had to wait
+     * @throws RejectedExecutionException if the task cannot be kept either, because too many wait already or no timer
+     *     could be started
      */
     @Override
     public void execute(Runnable task) {
@@ -98,7 +98,7 @@ final class RetryingExecutor implements CallbackExecutor {
         return unfinished.get() <= (isCurrent() ? 1 : 0);
     }
 
-    /** Returns with what the executor refused the callback, or {@code null} if it took it. */
+    /** Returns the exception with which the executor refused the callback, or {@code null} if it took it. */
     private @Nullable Throwable submit(Callback callback) {
         try {
             executor.execute(callback);
@@ -154,7 +154,7 @@ final class RetryingExecutor implements CallbackExecutor {
         }
     }
 
-    /** Submits the refused callbacks, first come first, up to the first callback that is refused again. */
+    /** Submits the refused callbacks, in order, up to the first callback that is refused again. */
     private void retry() {
         for (Callback next = next(); next != null; next = next()) {
             if (submit(next) != null) {

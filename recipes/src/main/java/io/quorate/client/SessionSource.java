@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 /**
  * Supplies the session of one client: returns the open one, and opens a new one on demand after that has ended.
  *
- * <p>A session is never replaced silently: what was held under the old one is lost, and only an operation that begins
+ * <p>A session is never replaced silently: the leases of the old one are lost, and only an operation that begins
  * afterwards asks for a new one. Safe for use by many threads.
  */
 final class SessionSource {

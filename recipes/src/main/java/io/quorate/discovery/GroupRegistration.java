@@ -19,7 +19,9 @@ import org.slf4j.Logger;
 
 /**
  * Implements {@link ServiceRegistration} as a membership in a group with the name of the service. Closing marks the
- * instance as draining, waits for the drain time so that callers notice, and then leaves the group.
+ * instance as draining, waits for the drain time so that callers notice, and then leaves the group. Meanwhile it writes
+ * a {@link CloseMarker}, by which a caller that missed the draining still distinguishes the close from a crash. Safe
+ * for use by many threads.
  */
 final class GroupRegistration extends Recipe implements ServiceRegistration {
 

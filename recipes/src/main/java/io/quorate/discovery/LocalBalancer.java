@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements {@link ServiceBalancer}. It watches the registered instances of a service, and passes them to
  * {@link Peers}, which decides which of them may be called. Each call picks an instance on the caller's thread, without
- * a request to the backend, and reports its outcome to {@code Peers}.
+ * a request to the backend, and reports its outcome to {@code Peers}. Safe for use by many threads.
+ *
+ * <p>If the backend has not answered after the fallback delay, the balancer uses the instances in the <i>last good
+ * file</i>, a local copy of the latest registrations.
  */
 final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements ServiceBalancer {
 
@@ -41,7 +44,7 @@ final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements Ser
     private final Duration fallbackDelay;
     private final Timer fallback = newTimer();
 
-    /** The revision of the current state if that comes from the last good file, otherwise 0. */
+    /** The revision of the current state if it comes from the file, otherwise 0. Confined to the serial executor. */
     private long fileRevision;
 
     private LocalBalancer(
@@ -90,7 +93,7 @@ final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements Ser
     /** Counts the outcome of a call. */
     private void ended(Peer peer, @Nullable Throwable failure) {
         if (failure == null && peer.isMissing() && age().compareTo(Peers.TOGETHER) > 0) {
-            // The instance may have registered again, which this client cannot see.
+            // The watch has been down for a while, so the instance may have registered again unseen. Keep calling it.
             peers.keepLonger(peer);
         }
         peers.ended(peer, failure);

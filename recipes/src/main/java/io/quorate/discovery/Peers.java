@@ -182,7 +182,7 @@ final class Peers {
         long retention = (keepsMissing ? KEPT : TOGETHER).toNanos();
         all.values().removeIf(peer -> peer.isMissing() && peer.keptNanos(now) >= retention);
         long missing = all.values().stream().filter(Peer::isMissing).count();
-        // An instance that has crashed alone does not return when the others are closed.
+        // Only a vanishing starts this mode. Otherwise closing the others would make one crashed instance a majority.
         boolean most =
                 (keepsMissing || afterVanishing) && missing > registered().count();
         if (most && !keepsMissing) {

@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 
 /**
  * Keeps the latest instances of a service in a file. A file that cannot be used is logged, and the balancer works
- * without it.
+ * without it. Safe for use by many threads; writes run one at a time, and only the latest state is written. The
+ * {@link FileGate} refuses file access once it is closed, and lets the balancer wait for an access in progress.
  */
 final class ServiceFile {
 
@@ -39,7 +40,7 @@ final class ServiceFile {
     private final FileGate gate;
     private final String name;
 
-    /** Not the executor of the balancer's listeners, which may hang. */
+    /** Separate from the serial executor of the balancer's listeners, so that a blocked listener delays no write. */
     private final Executor writer;
 
     private final AtomicReference<@Nullable ServiceSnapshot> unwritten = new AtomicReference<>();

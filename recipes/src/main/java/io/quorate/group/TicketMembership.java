@@ -14,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Implements {@link Membership} as an entry in the group's queue that ends with the session. The
- * {@link PersistentTicket} creates that entry again whenever it is lost.
+ * {@link PersistentTicket} creates that entry again whenever it is lost. Any thread may call the public methods, which
+ * pass changes to the serial executor.
  */
 final class TicketMembership extends Recipe implements Membership {
 
@@ -71,6 +72,7 @@ final class TicketMembership extends Recipe implements Membership {
     public CompletableFuture<Void> whenWritten() {
         CompletableFuture<Void> result = new CompletableFuture<>();
         serialExecutor().execute(() -> {
+            // That future fails only on a close, which completeUnlessClosed reports with the proper exception.
             ticket.whenWritten().whenComplete((done, cancelled) -> completeUnlessClosed(result));
         });
         return result;

@@ -56,7 +56,7 @@ public final class EscapingLogger extends LegacyAbstractLogger {
             try {
                 log(level, marker, pattern + " (the details cannot be printed: " + type + ")", null, null);
             } catch (Throwable failureOfTheLog) {
-                // The application's log does not work, so that nothing is left to report this. The caller goes on.
+                // Logging itself is broken, so this failure cannot be reported.
             }
         }
     }

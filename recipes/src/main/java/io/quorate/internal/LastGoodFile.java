@@ -33,7 +33,8 @@ import java.util.regex.Pattern;
  * SHA-256 over all. Each write replaces the file by a rename, so a crash leaves the old file or the new one. Only its
  * owner can read it.
  *
- * <p>The checksum detects damage but no forgery. Therefore this class refuses a file that other users may write.
+ * <p>The checksum detects damage but no forgery. Therefore this class refuses a file that other users may write. Its
+ * methods block on the disk, and writes must not overlap.
  */
 public final class LastGoodFile {
 
@@ -49,7 +50,7 @@ public final class LastGoodFile {
     private boolean tidied;
 
     /**
-     * Creates it. Reads and writes nothing yet.
+     * Creates the handle of a file, without accessing it.
      *
      * @param kind the kind of thing, in a word, such as {@code configuration}
      * @param backend the backend and the namespace that the state comes from

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 /**
  * Reads unencrypted private keys in PEM: PKCS#8, PKCS#1 and SEC 1.
  *
- * <p>The JDK reads only PKCS#8, which is one of the other two behind the identifier of its algorithm (RFC 5208, section
- * 5). The public key has the same identifier, so this class copies it from there.
+ * <p>The JDK reads only PKCS#8, which wraps a PKCS#1 or SEC 1 key and adds the identifier of its algorithm (RFC 5208,
+ * section 5). The public key has the same identifier, so this class copies it from there.
  */
 public final class PemKeys {
 
@@ -70,7 +70,10 @@ public final class PemKeys {
         }
     }
 
-    /** Returns the first element within a SubjectPublicKeyInfo. It is short for RSA and for named curves. */
+    /**
+     * Returns the algorithm identifier, the first element of a SubjectPublicKeyInfo. Its length fits into one byte for
+     * RSA and named curves. Each 2 below is a tag and the first length byte.
+     */
     private static byte[] algorithmOf(PublicKey key) {
         byte[] info = key.getEncoded();
         int start = 2 + Math.max(0, Byte.toUnsignedInt(info[1]) - LONG_LENGTH);

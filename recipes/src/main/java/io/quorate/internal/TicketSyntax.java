@@ -4,7 +4,8 @@ import java.util.function.BiFunction;
 
 /**
  * Recognizes the name of a ticket, which is an entry in a lock queue. The name consists of a label, an id and a
- * sequence number, separated by dashes. Ordinary keys must not have this form.
+ * sequence number, separated by dashes. Ordinary keys must not have this form. The sequence is a signed 32-bit number
+ * as ZooKeeper prints it, and is negative once it has wrapped around.
  */
 public final class TicketSyntax {
 

@@ -28,7 +28,12 @@ final class Corrections {
         this.settings = settings;
     }
 
-    /** Notes a claim that may have taken effect, or may still do so, and whose task will never begin. */
+    /**
+     * Notes a claim (the commit that records a run as running) whose task will never begin. The commit may have taken
+     * effect, or may still do so.
+     *
+     * @param requested whether an operator triggered the run, instead of the schedule
+     */
     void neverBegan(long token, boolean requested) {
         add(record -> takenBack(record, token, requested));
     }
@@ -77,7 +82,7 @@ final class Corrections {
         JobRecord next = record.withRuns(others);
         if (record.overdue().contains(dueAt)
                 || later.stream().anyMatch(each -> each.dueAt().equals(dueAt))) {
-            // Another instance repeats lost runs.
+            // Another instance has already queued or repeated this due time as a lost run.
             return next;
         }
         if (requested) {

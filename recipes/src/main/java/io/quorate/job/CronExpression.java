@@ -108,6 +108,7 @@ final class CronExpression {
         this.years = hasYear ? new CronField("year", 1970, 2199).parse(fields.get(6)) : new BitSet();
         Predicate<LocalDate> daysOfMonth = anyOf(fields.get(3), CronExpression::dayOfMonth);
         Predicate<LocalDate> daysOfWeek = anyOf(fields.get(5), part -> dayOfWeek(part, dialect));
+        // As in Unix cron: if both day fields are restricted, a date needs to match only one of them.
         boolean isOneEnough = dialect == Dialect.UNIX && isRestricted(fields.get(3)) && isRestricted(fields.get(5));
         this.days = isOneEnough ? daysOfMonth.or(daysOfWeek) : daysOfMonth.and(daysOfWeek);
     }
@@ -250,7 +251,7 @@ final class CronExpression {
 
     // ---- searching
 
-    /** Returns whether the expression is due in every hour of the day. */
+    /** Returns whether the hour field allows all 24 hours. */
     boolean isHourOpen() {
         return hours.cardinality() == 24;
     }

@@ -13,11 +13,11 @@ import java.time.zone.ZoneRules;
 import java.util.Optional;
 
 /**
- * The instants that a cron expression means in a time zone.
+ * Converts the local times of a cron expression to instants in a time zone. Immutable.
  *
  * <p>Between two changes of the clocks, local times and instants differ by a fixed offset. After the clocks were put
  * forward, the old offset still counts for the local times that were skipped. After they were put back, local times
- * that repeat are left out, unless the expression leaves the hour open.
+ * that repeat are due only the first time, unless the expression allows all 24 hours.
  */
 final class CronSchedule implements Schedule {
 
@@ -53,7 +53,7 @@ final class CronSchedule implements Schedule {
     public Optional<Instant> next(Instant after) {
         InstantRange.require(after);
         ZoneRules rules = zone.getRules();
-        // Due times are whole seconds; from here on, the search includes its beginning.
+        // Due times are whole seconds. The search below includes "from" itself.
         long from = after.getEpochSecond() + 1;
         while (true) {
             Instant start = Instant.ofEpochSecond(from);
@@ -65,12 +65,12 @@ final class CronSchedule implements Schedule {
             if (found.isEmpty() || change == null || found.get() < change.toEpochSecond()) {
                 return found.map(Instant::ofEpochSecond);
             }
-            // The offset is another one by then.
+            // The offset changes before that due time, so search again from the change.
             from = change.toEpochSecond();
         }
     }
 
-    /** Returns the first due time by the offset that holds at the beginning. */
+    /** Returns the first due time by the offset at {@code from}. The 1 added below includes a change at that second. */
     private Optional<Long> regular(long from, ZoneOffset offset, ZoneRules rules) {
         LocalDateTime local = LocalDateTime.ofEpochSecond(from, 0, offset);
         ZoneOffsetTransition last = rules.previousTransition(Instant.ofEpochSecond(from + 1));

@@ -41,7 +41,7 @@ final class DeployedSchedule {
         return new ScheduleText(schedule instanceof FixedInterval fixed ? fixed.text() : "custom", Optional.empty());
     }
 
-    /** Notes the start of the job. Returns the time of the first call. */
+    /** Notes the start of the job. Returns the earliest time that any call has passed. */
     Instant started(Instant now) {
         Instant known = startedAt;
         // A clock that was set back may have been wrong at the start.
@@ -82,7 +82,8 @@ final class DeployedSchedule {
     }
 
     /**
-     * Returns the latest due times after one instant and up to another, oldest first; not many more than are asked for.
+     * Returns at most {@code count} of the latest due times after one instant and up to another, oldest first. A
+     * schedule only steps forward, so this method searches a growing window instead of enumerating a long outage.
      */
     List<Instant> latest(Instant after, Instant until, int count) {
         Duration window = Duration.ofMinutes(1);

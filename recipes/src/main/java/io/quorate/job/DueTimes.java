@@ -29,7 +29,7 @@ final class DueTimes {
     /** How often a run is repeated whose instance crashed: the task may be the reason. */
     static final int MAX_REPETITIONS = 3;
 
-    /** A delay that is no absence of the job, such as that of a handover between two instances. */
+    /** A delay that does not count as an outage, such as that of a handover between two instances. */
     private static final Duration SHORT_DELAY = Duration.ofSeconds(2);
 
     private static final String MISSED = "no instance could run it in time";
@@ -196,8 +196,9 @@ final class DueTimes {
     }
 
     /**
-     * Returns whether due times have passed although the job was not away. If the job advanced a moment ago, the clock
-     * of the instance before is behind.
+     * Returns whether the passed due times all run, whatever the policy for missed runs. They do if the oldest one has
+     * only just passed. They also do if a leader with this schedule advanced the job so recently that none can have
+     * been missed since. The due times then seem late only because that leader's clock is behind.
      */
     private boolean isOnTime(Sweep sweep, Instant now) {
         Optional<Instant> oldest = sweep.oldestPassed();

@@ -80,7 +80,7 @@ final class Fingerprints {
                 dueTimes.add(schedule.next(instant.plus(DAY.multipliedBy(i))));
             }
         } catch (RuntimeException e) {
-            // The schedule's calendar may end before. The failure may also pass, so the result is not kept.
+            // The user's calendar may end before the samples do. The failure may be temporary, so do not cache.
             return hash(dueTimes);
         }
         if (samples.size() > 2 * JobRecord.MAX_CURSORS) {
@@ -89,6 +89,7 @@ final class Fingerprints {
         return samples.computeIfAbsent(instant, missing -> hash(dueTimes));
     }
 
+    /** Hashes the samples. Fingerprints are stored, so a change here or in the samples loses the cursors of lambdas. */
     private static String hash(List<Optional<Instant>> dueTimes) {
         long hash = 0;
         for (Optional<Instant> due : dueTimes) {

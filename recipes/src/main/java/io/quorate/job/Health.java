@@ -19,7 +19,7 @@ final class Health {
     private static final int FIRST_YIELD = 4;
     private static final int LONGEST_YIELD = 64;
 
-    /** One of so many latest runs must have succeeded. The others may be the attempts of further failing instances. */
+    /** The instance yields only if one of this many latest runs has succeeded. Other instances may be failing too. */
     private static final int RECENT_RUNS = 3;
 
     /** If the leadership comes back so soon and without a run, no other instance wants it. */
@@ -48,7 +48,7 @@ final class Health {
         runsYielded = 0;
     }
 
-    /** Sets why the backend refuses the entry of the job; {@code null} once the instance no longer repeats a write. */
+    /** Sets why the backend refuses a write that the instance keeps repeating; {@code null} when that ends. */
     void setRefusal(@Nullable Throwable cause) {
         refusal = cause;
     }

@@ -63,13 +63,13 @@ final class JobEntry {
         this.serialExecutor = serialExecutor;
     }
 
-    /** Begins to follow the entry. Called by the job's serial executor. */
+    /** Begins to watch the entry. Call it once, from any thread. {@code onChange} runs on the job's serial executor. */
     void follow(Runnable onChange) {
-        // As a part, so that a run can still be recorded while the client is closing.
+        // The client does not close a part, so a run can still be recorded while the client is closing.
         Watcher<SeenEntry> started =
                 CachingWatcher.start(context.forParts(), "scheduled job", name, key, new SeenEntry.Follower());
         watcher = started;
-        // Changes become one while the user's code blocks the executor.
+        // Merge the notifications that arrive while the user's code blocks the executor.
         AtomicBoolean isPending = new AtomicBoolean();
         started.onChange(change -> {
             known = true;
@@ -82,7 +82,7 @@ final class JobEntry {
         });
     }
 
-    /** Stops following the entry. Called by the job's serial executor. */
+    /** Stops watching the entry. Any thread may call it. */
     void close() {
         Watcher<SeenEntry> started = watcher;
         if (started != null) {

@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The state on which all instances of a job agree: the value of its entry.
+ * The state on which all instances of a job agree: the value of its entry. A <i>due time</i> is an instant of the
+ * schedule; it is <i>decided</i> once it was run, queued in {@code overdue}, or skipped. Immutable.
  *
  * @param decidedUntil no due time up to this instant runs, unless it is in {@code overdue}
  * @param nextDueAt the due time of the next run
@@ -69,6 +70,7 @@ record JobRecord(
         return beginningAt(Instant.MIN);
     }
 
+    /** Returns false until a leader has set the start. {@link Instant#MIN} marks that state. */
     boolean hasBegun() {
         return !decidedUntil.equals(Instant.MIN);
     }

@@ -31,7 +31,9 @@ final class JobTerm {
 
     private static final Logger log = EscapingLogger.of(JobTerm.class);
 
-    /** After this time without a run, another instance leads: the clock of this one may be wrong. */
+    /**
+     * After this time without a run, the instance hands over. If its clock is behind, another one then runs the job.
+     */
     private static final Duration LONGEST_TERM = Duration.ofMinutes(10);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
@@ -61,7 +63,7 @@ final class JobTerm {
     private final CompletableFuture<Void> end = new CompletableFuture<>();
     private long begunNanos;
 
-    /** Whether an answer of the backend or the end of the task is awaited. */
+    /** Whether {@link #look} must not claim: before the start, during a request or the task, and after the end. */
     private boolean isBusy = true;
 
     /** Whether it is the answer to a claim that is awaited, so that no task runs. */

@@ -29,6 +29,9 @@ import org.slf4j.Logger;
  * Implements {@link ScheduledJob} on a leader election. Each leadership (a <i>term</i>) runs a {@link JobTerm}, which
  * claims one due time in the job's stored entry and runs the user's task. Between terms, the {@link Standby} keeps that
  * entry up to date. Pausing, resuming and requesting a run are changes of the same entry.
+ *
+ * <p>The <i>job's serial executor</i> is {@link #callbacks()}, not {@link #serialExecutor()}. Most steps call the
+ * user's schedule or clock, which must not run on the event loop. Any thread may call the public methods.
  */
 final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
@@ -55,8 +58,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
         context.ensureNotClosing();
         Key queue = RecipeKeys.ofQueue(context, QUEUES, name);
         DeployedSchedule deployed = new DeployedSchedule(schedule);
-        // The job calls the user's schedule and clock in most of its steps, so its state lives on the callback
-        // executor.
+        // This is the job's serial executor.
         Executor executor = callbacks();
         JobEntry entry = new JobEntry(name, RecipeKeys.of(ROOT, name), context, settings, executor);
         DueTimes dueTimes = new DueTimes(deployed, settings);
@@ -245,7 +247,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
         } catch (Throwable e) {
             return CompletableFuture.failedFuture(UserCode.readable(e));
         }
-        // A wrong argument throws in the call.
+        // An invalid argument throws here instead of failing the future.
         UnaryOperator<JobRecord> change = changeAt.apply(now);
         try {
             ensureOpen();

@@ -43,7 +43,7 @@ final class Standby {
         SeenEntry seen = job.entry().seen();
         if (seen.advances() != advances) {
             advances = seen.advances();
-            // An own claim that arrives after its term has ended does not show that the job was served meanwhile.
+            // Ignore an advance that a correction will undo: a late claim of this instance, whose task never ran.
             if (seen.record().filter(job.corrections()::changes).isEmpty()) {
                 job.dueTimes().served(now);
             }

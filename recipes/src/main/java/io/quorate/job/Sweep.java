@@ -16,7 +16,8 @@ import java.util.function.Predicate;
  * leader runs it, or recorded as skipped.
  *
  * <p>{@link DueTimes} creates a sweep for each decision, on the job's serial executor. The sweep only computes the next
- * {@link JobRecord}; it writes nothing. A <i>term</i> is one instance's leadership of the job.
+ * {@link JobRecord}; it writes nothing. Call {@link #skipUnserved} first, and {@link #finishLeading} or
+ * {@link #finishWaiting} last. A <i>term</i> is one instance's leadership of the job.
  */
 final class Sweep {
 
@@ -27,7 +28,11 @@ final class Sweep {
     private final boolean hadLatestTerm;
     private final Instant since;
     private JobRecord record;
+
+    /** The time from which the cursor covers the schedule's due times. */
     private Instant beginning;
+
+    /** The time up to which the schedule's due times are decided. */
     private Instant position;
 
     Sweep(DeployedSchedule schedule, JobRecord record, Runner runner, Instant now) {
@@ -79,7 +84,9 @@ final class Sweep {
         decide(record.decidedUntil(), 0, "an instance with another schedule had passed it");
     }
 
-    /** Keeps the latest of the undecided due times up to an instant, and skips the others. */
+    /**
+     * Decides the due times up to an instant: adds the latest {@code kept} to the overdue list, and skips the others.
+     */
     void decide(Instant until, int kept, String reason) {
         List<Instant> passed = schedule.latest(position, until, DueTimes.MAX_OVERDUE + 1);
         if (passed.isEmpty()) {

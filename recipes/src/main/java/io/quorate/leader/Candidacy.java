@@ -30,7 +30,8 @@ import org.slf4j.Logger;
  * that ends with the session, and waits until that ticket is the first. Attempts that fail are repeated after growing
  * pauses. The {@link Listener} decides how long the candidate leads, and whether it joins the queue again.
  *
- * <p>Confined to the candidate's serial executor, to which it forwards everything that happens on other threads.
+ * <p>Unless a method says otherwise, confined to the candidate's serial executor, to which it forwards everything that
+ * happens on other threads.
  */
 final class Candidacy {
 
@@ -115,6 +116,7 @@ final class Candidacy {
 
     /** Takes a ticket at the end of the queue after a pause. */
     void enterAfter(Duration delay) {
+        // A placeholder for the pause, so that setEligible sees a pending attempt instead of the last term.
         current = new Attempt();
         pause.set(delay, this::enter);
     }
@@ -224,6 +226,8 @@ final class Candidacy {
 
         private volatile @Nullable Ticker ticker;
         private volatile long begunNanos;
+
+        /** Whether this attempt has become a term. Confined to the serial executor. */
         private boolean observed;
 
         void begin() {

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  * leadership), the state and the user's listeners. Its {@link Candidacy} waits in the election's queue and reports the
  * grant; the subclass decides when a term ends.
  *
- * <p>Only the serial executor writes the fields.
+ * <p>Any thread may call the methods of {@link Candidate}. The serial executor calls those of the listener, and it
+ * alone changes the term and the failure. A subclass calls {@link #newTerm}, {@link #beginTerm} and {@link #endTerm}
+ * there, in this order; it skips the last two for a term that it releases at once.
  */
 abstract class QueueCandidate extends Recipe implements Candidate, Candidacy.Listener {
 
@@ -190,7 +192,7 @@ abstract class QueueCandidate extends Recipe implements Candidate, Candidacy.Lis
         lastFailure = failure;
     }
 
-    /** Takes no further part. */
+    /** Enters the state {@code FAILED} for good. The caller must not join the queue again. */
     final void fail(Throwable cause) {
         lastFailure = cause;
         hasFailed = true;

@@ -31,7 +31,8 @@ import org.slf4j.Logger;
  * Implements {@link LeaderElection}: runs the user's task in each term, which is one leadership of this candidate.
  *
  * <p>The lease and the task may end in either order. The end of the lease asks the task to stop, and the end of the
- * task releases the lease. The next term can begin once both have ended. Only the serial executor changes the state.
+ * task releases the lease. The next term can begin once both have ended. Only the serial executor changes the state,
+ * except that the task's own thread sets {@code Run.hasBegun}.
  */
 final class QueueLeaderElection extends QueueCandidate implements LeaderElection {
 
@@ -266,7 +267,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
             if (!backsOff) {
                 pauses.reset();
             }
-            // Also after a success: a task may return at once, again and again.
+            // Pause after a success too. Otherwise a task that returns at once would cause a busy loop.
             enterAgain(run, backsOff ? pauses.next() : firstDelay);
         } else if (failure != null) {
             fail(failure);
@@ -280,6 +281,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         if (asyncTask == null || (last.hasBegun && !hanging.contains(last))) {
             candidacy.enterAfter(pause);
         } else {
+            // The starter may be blocked. This detour through it delays the next term until it runs tasks again.
             starter.execute(() -> serialExecutor().execute(() -> {
                 if (!isLeaving) {
                     candidacy.enterAfter(pause);

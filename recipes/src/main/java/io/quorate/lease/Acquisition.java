@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 
 /**
  * One attempt to acquire a lease, from the request to the grant. It gets a session, appends a ticket (an entry of that
- * session) to each queue, and waits until all are granted. Each granted ticket is an {@link Ownership}.
+ * session) to each queue, and waits until all are granted. Each granted ticket is an {@link Ownership}. Any thread may
+ * call its methods, which pass the work on the queues to the session's event loop.
  *
  * <p>The user may complete the future of {@link #begin()} at any time, for example by cancelling it or with a timeout.
  * The attempt then removes its tickets from the backend, and releases a grant that comes too late.
@@ -153,7 +154,7 @@ final class Acquisition<T> {
         }
         observer.began(queues.session());
         if (isTry) {
-            // The check costs the backend no write. The answer is mostly no for clients that only try.
+            // Read first: a try often finds the lock busy, and then costs the backend no write.
             new TryAcquireCheck(queues.session(), spec, ticket -> false).begin().whenComplete((sharing, failure) -> {
                 if (sharing == null) {
                     endedBy(Failures.of(failure));
@@ -357,7 +358,7 @@ final class Acquisition<T> {
             }
         }
 
-        /** The user has a result, or wants none: releases whatever the user does not have. */
+        /** Cleans up after a result without a grant: leaves the queues, and releases any undelivered grant. */
         void end() {
             if (!giveUp() && result.isCompletedExceptionally()) {
                 parts.forEach(Part::release);
@@ -416,7 +417,7 @@ final class Acquisition<T> {
     private void deliver(List<Ownership> all) {
         try {
             if (!areHeld(all)) {
-                // Lost on its way to the user, who asked for something to hold.
+                // The lease was lost before its delivery. Acquire again instead of returning a lost lease.
                 all.forEach(Ownership::closeAsync);
                 attempt();
                 return;

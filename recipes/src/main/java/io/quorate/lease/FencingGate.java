@@ -5,7 +5,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Protects a resource in this process from stale holders: accepts a token only if it is at least the highest one seen.
+ * Protects a resource in this process from stale holders: accepts a fencing token ({@link Lease#token()}) only if it is
+ * at least the highest one seen.
  *
  * <p><b>It does not protect a database or a file that other processes write to</b>, because each process would have a
  * gate of its own. The check belongs where the resource is: a database keeps the highest token in a column and puts the
@@ -43,7 +44,7 @@ public final class FencingGate {
      * Runs the action if the token is not stale. No other action passes the gate meanwhile.
      *
      * @throws OwnershipLostException if a higher token has passed; the action did not run
-     * @throws Exception what the action throws; the token counts as seen
+     * @throws Exception if the action throws it; the token counts as seen
      */
     public <T> T call(long token, Callable<T> action) throws Exception {
         lock.lock();

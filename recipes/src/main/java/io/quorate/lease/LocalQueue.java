@@ -68,9 +68,10 @@ final class LocalQueue implements QueueTracker.Listener {
     /** Whether the first waiter has to wait, and with it all others. */
     private boolean blocked;
 
+    /** The number of tickets that were requested and have not arrived. */
     private int enqueuing;
 
-    /** How often the connection was lost. */
+    /** How often the connection was lost. A change during a request means that its ticket may be gone already. */
     private long suspensions;
 
     private boolean confirming;
@@ -91,14 +92,14 @@ final class LocalQueue implements QueueTracker.Listener {
         this.tracker = new QueueTracker(session, queue, this);
     }
 
-    /** Begins to watch the setting on which the rule of the queue depends. Later requests are sent behind this one. */
+    /** Begins to watch the setting on which the rule of the queue depends. Later requests are sent after this one. */
     void watchSetting(QueueSetting wanted) {
         if (setting == null || setting.failure() != null) {
             setting = new SettingWatch(session, wanted, this::settingChanged, this::settingDeleted, this::cannotWait);
         }
     }
 
-    /** A session without tickets must not undo the deletion of a name. */
+    /** Stops an idle queue's watch, which would create the setting again and so undo the deletion of the name. */
     private void settingDeleted() {
         if (isIdle() && setting != null) {
             setting.close();

@@ -11,7 +11,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Reports one attempt to acquire a lock, and the end of its lease, to the user's listener. */
+/**
+ * Reports one attempt to acquire a lock, and the end of its lease, to the user's listener.
+ *
+ * <p>The calls come from the event loop, except that any thread may report the failure or the end of the lease. The
+ * flag {@code decided} lets either a grant or a failure be reported, never both.
+ */
 final class LockObservation implements WaitQueue.Observer {
 
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
@@ -69,6 +74,7 @@ final class LockObservation implements WaitQueue.Observer {
 
     @Override
     public void granted(long token, int others) {
+        // A second grant is reported too: it follows if the first lease was lost before its delivery.
         if (!decided.compareAndSet(false, true) && !acquired) {
             return;
         }

@@ -30,6 +30,7 @@ final class MultiLease extends ForwardingLease implements LockLease {
 
     @Override
     public Lease.State state() {
+        // Relies on the order of the constants: HELD, SUSPENDED, RELEASED, LOST.
         Lease.State worst = Lease.State.HELD;
         for (Ownership part : parts) {
             Lease.State state = part.state();

@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * it. It is held until the session's <i>proven</i> deadline: the time before which the backend cannot have expired the
  * session.
  *
- * <p>The thread that first observes the end, such as a deadline that has passed or a deleted entry, sets its cause by
- * one compare-and-set. It then calls the callbacks and removes the ticket. Everything else happens on the session's
- * event loop.
+ * <p>Any thread may call the public methods. The thread that first observes the end, such as a deadline that has passed
+ * or a deleted entry, sets its cause by one compare-and-set. It then submits the callbacks to the callback executor,
+ * and the removal of the ticket to the session's event loop.
  */
 final class Ownership implements TicketLease {
 
@@ -346,7 +346,7 @@ final class Ownership implements TicketLease {
     }
 
     private OwnershipLostException lostException() {
-        // The state is lost for good by now, so that the cause is there.
+        // isHeld() has returned false, so it has set the cause.
         String cause = lossCause().map(LossCause::description).orElse("it is not held");
         return new OwnershipLostException(description, token(), cause);
     }

@@ -19,7 +19,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Implements the blocking and asynchronous forms of acquiring. Each call begins one {@link Acquisition}. */
+/**
+ * Implements the blocking and asynchronous forms of acquiring. Each call begins one {@link Acquisition}. Immutable.
+ *
+ * <p>The blocking forms complete the acquisition on the event loop ({@code Runnable::run}), because the caller may be
+ * the callback executor's only thread. The futures that users receive complete on the callback executor.
+ */
 final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
 
     private final RecipeContext context;
@@ -79,7 +84,8 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
     /** Ends the wait for others, and returns how much longer the backend may take to answer. */
     private Duration endWait(Acquisition<?> acquisition, Duration waited) {
         Duration timeout = Durations.capped(context.operationTimeout());
-        // A waiter sends a new request now. Any other attempt has been without an answer for some time.
+        // A queued waiter sends a new read now, which gets a whole timeout. Any other attempt still awaits its first
+        // answer, so the time that it has waited counts.
         Duration extra = acquisition.isWaiting() ? timeout : timeout.minus(Durations.capped(waited));
         acquisition.endWait();
         return isPositive(extra) ? extra : Duration.ZERO;

@@ -153,13 +153,15 @@ final class QueueTracker {
     /** The revision of the newest ticket, whose list became the order. */
     private long newest = Long.MIN_VALUE;
 
-    /** The number of watches that were requested. */
+    /** The number of watches that were requested. It numbers them, see {@link #markUncertain}. */
     private long watches;
 
     /** The number of departures that were reported. */
     private long departures;
 
+    /** Whether the order may contain departed tickets that no watch will report, so that a read is due. */
     private boolean outdated;
+
     private boolean reading;
 
     /** The tickets that have left since the session requested the latest listing, which may still contain them. */
@@ -240,7 +242,7 @@ final class QueueTracker {
         watchOwnUpTo(Long.MAX_VALUE);
     }
 
-    /** Does the same up to a revision. Returns whether there are newer tickets to watch. */
+    /** Like {@link #watchOwn()}, but only up to a revision. Returns whether there are newer tickets to watch. */
     private boolean watchOwnUpTo(long upTo) {
         int wanted = listener.held() + MAX_WAITING_WATCHED;
         Long next = own.oldestUnwatched();
@@ -391,7 +393,12 @@ final class QueueTracker {
         ownLeft(departed);
     }
 
-    /** A watched ticket has left, and this one was then the first, if that is known. */
+    /**
+     * Removes a ticket that has left.
+     *
+     * @param asked the number of the watch that reported it; 0 for the reply to a removal
+     * @param first the first ticket of the queue after the departure, if the backend named it
+     */
     private void gone(QueueEntry entry, long asked, Optional<QueueEntry> first) {
         left(entry);
         if (own.contains(entry)) {

@@ -30,7 +30,7 @@ import org.slf4j.Logger;
  *
  * @param upTo the largest token among the holders that are asked
  * @param requestedBy the owner name of the client that asks
- * @param reason why
+ * @param reason the reason that the holders receive
  */
 record Revocation(long upTo, String requestedBy, String reason) {
 

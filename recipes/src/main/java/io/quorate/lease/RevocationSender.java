@@ -51,8 +51,9 @@ final class RevocationSender {
     }
 
     /**
-     * Removes a request of another session. A request written over it would end with that session, which may be that of
-     * a killed process. Tries once, so that many requesters do not keep each other busy.
+     * Removes a request of another session. An update keeps the owner of an entry, so a request written over it would
+     * end with that session, which may be that of a killed process. Tries once, so that many requesters do not keep
+     * each other busy.
      */
     private CompletableFuture<Void> removeForeignRequest() {
         return session.get(Revocation.key(queue), Read.LATEST)

@@ -161,6 +161,7 @@ final class SessionQueues {
             return;
         }
         long idle = locals.values().stream().filter(LocalQueue::isIdle).count();
+        // Count again only when the busy queues could have doubled, so that the cost per acquisition stays constant.
         sizeBeforeCount = MAX_IDLE + 2 * (locals.size() - (int) idle);
         var each = locals.values().iterator();
         while (idle > MAX_IDLE && each.hasNext()) {

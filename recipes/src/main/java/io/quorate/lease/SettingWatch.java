@@ -120,6 +120,7 @@ final class SettingWatch implements WatchListener {
                 });
     }
 
+    /** Gives up if the refusal will last. Otherwise tries again later, unless the watch reports the entry first. */
     private void notCreated(QuorateException cause) {
         boolean lasts = cause instanceof AccessDeniedException
                 || cause instanceof TooLargeException

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  * {@link Acquisition} runs this check before a {@code tryAcquire}, and when a timed wait is over.
  *
  * <p>A blocking ticket may share its grant although its label is exclusive, as a downgraded write lock does. Only its
- * value shows that, so the check reads it as well.
+ * value shows that, so the check reads it as well. Used once, on the session's event loop.
  */
 final class TryAcquireCheck {
 
@@ -88,10 +88,11 @@ final class TryAcquireCheck {
                 return session.get(blocker.key(), Read.SYNCED).thenApply(found -> shares(blocker, found));
             }
         }
-        // A request that can never be granted fails when it queues up.
+        // A refusal counts as free: the acquisition then takes a ticket, and fails with the rule's reason.
         return CompletableFuture.completedFuture(!(decision instanceof Decision.Blocked));
     }
 
+    /** Returns whether a blocker lets the caller pass, because it shares its grant or has left since the listing. */
     private boolean shares(QueueEntry blocker, Optional<Entry> found) {
         boolean shares =
                 found.map(entry -> TicketNote.of(entry.value()).isShared()).orElse(true);

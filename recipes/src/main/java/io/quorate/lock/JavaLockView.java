@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adapts a distributed lock to {@link Lock}. A local lock decides between the threads of this process and counts
- * re-entries. Its outermost hold owns the lease.
+ * re-entries. The first hold of a thread acquires the distributed lease, and its last {@code unlock} releases it. A
+ * re-entry only checks that the lease is still held. Safe for use by many threads.
  */
 final class JavaLockView implements Lock {
 

@@ -99,8 +99,8 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
     }
 
     /**
-     * Counts the free permits. After the limit was lowered, a contender with more permits than the semaphore has must
-     * be a holder from before.
+     * Counts the free permits. A waiter that asks for more than the semaphore has is refused. If the view lists one all
+     * the same, it is a holder from before the limit was lowered, and nothing is free.
      */
     private static int free(int permits, QueueView queue) {
         boolean overdrawn = queue.waiters().stream().anyMatch(contender -> contender.permits() > permits);

@@ -34,7 +34,10 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
     private final TicketLease ticket;
     private final AtomicBoolean downgraded = new AtomicBoolean();
 
-    /** The result of the downgrade. Until it has the ticket, a loss of the ticket is a loss of this lease. */
+    /**
+     * The result of the downgrade. Until it completes with the read lease, a loss of the ticket is a loss of this
+     * lease.
+     */
     private final CompletableFuture<LockLease> reader = new CompletableFuture<>();
 
     QueueWriteLease(RecipeContext context, String what, TicketLease ticket) {

@@ -58,7 +58,7 @@ final class FailureHistory {
     /** Returns whether the next failure of a free task on this client would not count. */
     boolean isSuspect(StoredTask task, boolean hasOtherConsumers, long nowNanos) {
         Streak streak = streaks.get(task.id());
-        // A task without failures has been put back since.
+        // A task with a streak but no failures was put back by an operator, which resets its counts.
         if (streak == null || task.failures() == 0 || task.deliveries() >= StoredTask.MAX_DELIVERIES) {
             return false;
         }

@@ -69,6 +69,7 @@ final class HeldTask extends ForwardingLease implements TaskLease {
 
     private volatile boolean hasFailed;
 
+    /** Completes when the task is done, its return is confirmed, or the ticket's end frees it. */
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
     /**

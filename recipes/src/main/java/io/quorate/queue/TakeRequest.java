@@ -64,7 +64,10 @@ final class TakeRequest {
         mode = next;
     }
 
-    /** Returns whether a task may be exchanged for an older one. Once is enough to bring the board up to date. */
+    /**
+     * Returns true at the first call only. The taker then gives back a task that has overtaken an older one, and takes
+     * again. Once is enough, because the first commit has brought the board up to date.
+     */
     boolean trySwap() {
         boolean isFirst = !hasSwapped;
         hasSwapped = true;

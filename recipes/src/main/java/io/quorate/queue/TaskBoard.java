@@ -23,10 +23,11 @@ import java.util.stream.Stream;
  * <p>Whether a task is free follows from the latest state alone, so it does not matter which states the watch has
  * skipped. The delay of a failed task runs on this client's clock, from the moment when it first saw the task.
  *
- * <p>Every consumer takes the oldest free task whose delay is over. To avoid races, each task comes first to one
- * consumer. That consumer follows from the number of the task's slot and changes with each delivery, so that a broken
- * consumer does not get the same task again and again. The others wait a few milliseconds longer, one after the other,
- * in case the first one is busy or paused. This only saves requests: a commit decides which consumer gets a task.
+ * <p>Every consumer takes the oldest free task whose delay is over. To avoid races, each task has one preferred
+ * consumer. That consumer follows from the task's slot (its number within the capacity) and changes with each delivery,
+ * so that a broken consumer does not get the same task again and again. The others wait a few milliseconds longer, one
+ * after the other, in case the first one is busy or paused. This only saves requests: a commit decides which consumer
+ * gets a task.
  */
 final class TaskBoard {
 
@@ -78,8 +79,8 @@ final class TaskBoard {
     }
 
     /**
-     * Adds a task. A delay that is already running does not start again with a new watch, or when another consumer
-     * stores its rest.
+     * Adds a task. A delay that is already running does not start again with a new watch, or when a closing consumer
+     * stores the remaining delay.
      */
     private void add(StoredTask task, Map<String, Seen> delayed, long nowNanos) {
         long nanos = task.delay().toNanos();

@@ -110,12 +110,13 @@ final class TaskStore {
             long number = ids.incrementAndGet();
             int slot = scattered(number);
             CompletableFuture<Void> attempt = attempts > 0 ? commit(number, slot) : search(number, slot);
-            // Other clients change nothing here but slots.
+            // The other keys are unique to this client, so a conflict means that the slot was taken.
             return attempt.exceptionallyCompose(Failures.ifOutdated(() -> attempt(attempts - 1)));
         }
 
         /** Returns a slot that is far from those of the tasks that this client has put before. */
         private int scattered(long number) {
+            // Fibonacci hashing, scaled to the capacity.
             int hash = (int) (session.id().value() + number) * 0x9E3779B9;
             return (int) ((Integer.toUnsignedLong(hash) * settings.capacity()) >>> Integer.SIZE);
         }
@@ -335,7 +336,7 @@ final class TaskStore {
         private final Map<String, String> owners = new HashMap<>();
         private final List<StoredTask> all = new ArrayList<>();
 
-        /** Whether there is nothing that a newer release may have written. */
+        /** Whether all tasks were readable. If not, a slot that seems abandoned may belong to one of them. */
         private boolean isComplete = true;
 
         Tasks(Snapshot snapshot) {

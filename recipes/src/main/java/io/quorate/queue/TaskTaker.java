@@ -52,7 +52,7 @@ final class TaskTaker extends Recipe {
     /** The label of a consumer's ticket. */
     private static final String LABEL = "c";
 
-    /** The number of known tasks from which on the client stops watching. To begin again takes a few requests. */
+    /** A lone consumer stops watching once it knows this many tasks. A new watch costs a few requests. */
     private static final int SEVERAL = 4;
 
     /** How long the client stays ready for the next caller. */
@@ -244,7 +244,9 @@ final class TaskTaker extends Recipe {
 
     // ---- leaving
 
-    /** Closes this taker, unless it has tasks. Its ticket makes the others leave some tasks to it for a moment. */
+    /**
+     * Closes this taker, unless it has tasks. An idle taker's ticket would delay the tasks for which it ranks first.
+     */
     private void closeIfIdle() {
         if (board.hasDelays() && !client.isClosed()) {
             // Without the board, all delays would start again. A caller that takes a task now and then would never get
@@ -463,8 +465,8 @@ final class TaskTaker extends Recipe {
     }
 
     /**
-     * The board may have been out of date when the task was chosen. A commit completes after all earlier batches, so it
-     * is not now.
+     * Returns whether an older task is free. The board may have lagged when the task was chosen. It is current now,
+     * because a commit completes only after the batches of all earlier changes.
      */
     private boolean hasOvertaken(ConsumerTicket by, StoredTask task) {
         return board.hasFreeTaskBefore(task, now())

@@ -32,7 +32,8 @@ import org.slf4j.Logger;
 /**
  * The part that all watchers share: a watch from session to session, the latest state with its age, and the threads
  * that wait for a state. Extend it if a state does not follow from a batch alone; otherwise use {@link CachingWatcher}.
- * Safe for use by many threads.
+ * The public methods are safe for use by many threads. Unless they say otherwise, the hooks of a subclass run on the
+ * serial executor.
  *
  * @param <T> the state; immutable
  */
@@ -82,7 +83,7 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
     /** Called on the serial executor after each failed attempt to watch. Must not block. */
     protected void onUnavailable() {}
 
-    /** Makes a state current. Calls must not overlap. */
+    /** Makes a state current and wakes the threads that wait. Any thread may call it, but calls must not overlap. */
     protected final void publish(T state) {
         listeners.setState(state);
         wakeBlocked();

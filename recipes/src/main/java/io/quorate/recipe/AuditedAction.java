@@ -88,7 +88,7 @@ public final class AuditedAction {
     }
 
     /**
-     * Records an action that has happened, and that was no commit.
+     * Records an action that has already happened, such as the end of a session, in a commit of its own.
      *
      * @return false, after a warning in the client's log, if the backend did not confirm the record. It fails only with
      *     {@link SessionExpiredException}, so that {@link RecipeContext#call} repeats it on the next session

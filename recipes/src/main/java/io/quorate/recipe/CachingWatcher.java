@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Keeps the state of a subtree up to date with a {@link Projection}. {@link #start} creates one; extend this class for
  * a watcher with further methods. Safe for use by many threads.
  *
- * <p>The thread that delivers a batch computes the new state, so that {@link #current()} does not wait for a callback.
- * Only the user's code runs on the callback executor.
+ * <p>The projection and {@link #adopt} run on the recipe's serial executor, one call at a time, and must not block.
+ * That executor has no thread: it borrows the one that submits a task, usually the session's event loop. Listeners run
+ * on the callback executor instead, so a slow listener does not delay {@link #current()}.
  *
  * @param <T> the state; immutable
  */
@@ -26,7 +27,7 @@ public class CachingWatcher<T> extends AbstractWatcher<T> {
     private final Projection<T> projection;
 
     /**
-     * Creates a watcher that {@link #begin()} starts.
+     * Creates a watcher that does not watch yet. Call {@link #begin()} once, after the constructor has returned.
      *
      * @param kind the kind of recipe for messages, such as {@code group}
      * @param root the key to watch, with everything below it
@@ -57,10 +58,16 @@ public class CachingWatcher<T> extends AbstractWatcher<T> {
         return watcher;
     }
 
-    /** Receives each state before other threads can see it, on the serial executor. Must not block. */
+    /**
+     * Lets a subclass update data that it derives from the state, such as a balancer's list of instances. The serial
+     * executor calls it for each new state, before {@link #current()} or a listener sees that state.
+     */
     protected void adopt(T state) {}
 
-    /** Makes a state from elsewhere current, such as that of a file, unless there is one already. */
+    /**
+     * Offers a fallback state, such as one from a file, to use until the backend answers. Has no effect if there is a
+     * state already. It does not start the watch, so {@link #begin()} is still required. Any thread may call it.
+     */
     protected final void beginWith(T state) {
         serialExecutor().execute(() -> {
             if (latestOrNull() == null && !isClosed()) {
@@ -75,6 +82,7 @@ public class CachingWatcher<T> extends AbstractWatcher<T> {
     protected final @Nullable T apply(WatchBatch batch) {
         T state = projection.apply(batch);
         if (state == latestOrNull()) {
+            // Nothing has changed. Null tells the superclass to publish nothing.
             return null;
         }
         adopt(state);

@@ -12,7 +12,8 @@ import java.util.function.Consumer;
  * Runs the user's callbacks, on the client's own threads or on the user's executor. Safe for use by many threads.
  *
  * <p>If that executor refuses a task, {@link #execute} keeps the task and submits it again until the client is closed.
- * A recipe can therefore rely on each task.
+ * A recipe can therefore rely on each task. The method throws only if thousands of tasks wait, or if no timer can
+ * start.
  */
 @ForAuthors
 public interface CallbackExecutor extends Executor {

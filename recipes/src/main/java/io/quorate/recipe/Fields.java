@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Encodes named texts as one value with a line for each, which people can read as well. */
+/**
+ * Encodes named strings as one readable value: a heading, then a line {@code name=value} for each. Backslashes and line
+ * breaks in a value are escaped. The format is stored in the backend. Not thread-safe.
+ */
 @ForAuthors
 public final class Fields {
 

@@ -90,6 +90,7 @@ public final class Listeners<E> {
     }
 
     private void submit(Runnable delivery) {
+        // The executor has one task for each queued event. Above the limit, the new event takes over the oldest's task.
         events.add(delivery);
         if (waiting.incrementAndGet() <= MAX_WAITING) {
             executor.execute(() -> takeOldest().run());

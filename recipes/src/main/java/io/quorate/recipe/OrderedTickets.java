@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The tickets of one queue, first come first, as the batches of a watch on its subtree show them. Used by one thread at
- * a time.
+ * Keeps the tickets of one queue in the order of their creation, from the batches of a watch on its subtree. Used by
+ * one thread at a time.
  *
- * @param <T> what a ticket is read as
+ * @param <T> the decoded form of a ticket
  */
 @ForAuthors
 public final class OrderedTickets<T> {

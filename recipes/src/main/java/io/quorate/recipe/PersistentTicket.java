@@ -172,7 +172,7 @@ public final class PersistentTicket {
                 .whenComplete((result, failure) -> serialExecutor.execute(() -> {
                     writing = false;
                     if (!current.equals(ticket)) {
-                        // The next ticket was created with the latest value, or with one that is older still.
+                        // The ticket was replaced during the commit. The new one may lack the latest value.
                         write();
                     } else if (failure == null) {
                         written = sent;

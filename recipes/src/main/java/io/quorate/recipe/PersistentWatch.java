@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 /**
  * Watches one key from session to session: when a session ends, the watch continues on the client's next one.
  *
- * <p>A new session knows nothing of what the one before has seen, and may be served by a member that lags behind. So it
- * reads the key once as it is now, after which nothing older can arrive, before it watches.
+ * <p>A new session knows nothing of what the one before has seen, and may be served by a member that lags behind. So
+ * the watch first makes a linearizable read of the key. The member has then caught up, and no batch is older than the
+ * last one.
  *
  * <p>Confined to an executor that runs its tasks one at a time, except for {@link #isConnected()}.
  */

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The life cycle of a recipe that works in the background: it starts once, closes once, and closes with its client.
  *
- * <p>A subclass keeps its state on the {@linkplain #serialExecutor() serial executor}, which calls {@link #onStart()}
- * and {@link #onClose()}. It publishes what other threads read through volatile fields. The public methods are safe for
- * use by many threads.
+ * <p>A subclass calls {@link #begin()} once it is constructed. It keeps its state on the {@linkplain #serialExecutor()
+ * serial executor}, which calls {@link #onStart()} and {@link #onClose()}. It publishes what other threads read through
+ * volatile fields. The public methods are safe for use by many threads.
  */
 @ForAuthors
 public abstract class Recipe implements RecipeHandle {
@@ -134,7 +134,10 @@ public abstract class Recipe implements RecipeHandle {
         return context;
     }
 
-    /** Returns the executor that runs the recipe's own code, one task at a time. Its tasks must not block. */
+    /**
+     * Returns the executor that runs the recipe's own code, one task at a time. It has no thread of its own and borrows
+     * the thread of a submitter, often the event loop, so its tasks must not block.
+     */
     protected final Executor serialExecutor() {
         return serialExecutor;
     }

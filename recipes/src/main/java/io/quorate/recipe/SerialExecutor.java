@@ -30,7 +30,7 @@ public final class SerialExecutor implements Executor {
     private final ReentrantLock lock = new ReentrantLock();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
 
-    /** The run that was submitted to the executor and has not ended. */
+    /** The run that was submitted to the executor and has not ended. The lock guards it and the tasks. */
     private @Nullable Drain current;
 
     /**

@@ -135,7 +135,7 @@ public final class Update<T> {
         } else if (deletes && found.isPresent()) {
             commit.delete(found.get());
         } else {
-            // No commit will notice an outdated read, so this decision needs the latest state.
+            // No commit will notice an outdated read, so decide again on a linearizable read before returning.
             if (mode == Read.LATEST) {
                 outcome.complete(result);
             } else {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Balance {
 
-    /** A shard that so many members decline moves only to a member that declines nothing. */
+    /** A shard that this many members decline moves only to a member that declines nothing. */
     private static final int MAX_DECLINES = 3;
 
     private final int shards;
@@ -202,7 +202,10 @@ final class Balance {
         } while (sharing.removeAll(capped));
     }
 
-    /** Of several members that could have one shard more, those come first that have it already. */
+    /**
+     * Sets the targets by the largest remainder method. A tie goes to a member that has the extra shard already, which
+     * saves a move, and then to the one with fewer shards of other services.
+     */
     private void divideAmong(List<Share> sharing) {
         long weights = sharing.stream().mapToLong(share -> share.weight).sum();
         long toShare = unassigned.size()

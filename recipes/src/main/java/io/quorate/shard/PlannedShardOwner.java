@@ -37,7 +37,8 @@ import org.slf4j.Logger;
  * the shards to them. It runs an election ({@link ServedShard}) for each shard that the plan gives this instance, and
  * hands over those that the plan gives to others.
  *
- * <p>Only the serial executor writes the fields.
+ * <p>Any thread may call the public methods. Only the serial executor changes the state. Other threads read the
+ * volatile, atomic and concurrent fields.
  */
 final class PlannedShardOwner extends Recipe implements ShardOwner {
 
@@ -61,7 +62,10 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
 
     private Subscription sessionState = () -> {};
     private @Nullable Session session;
+
+    /** The join revision of the latest member with the same name that this one has seen. */
     private long acknowledged;
+
     private boolean hasJoined;
     private boolean isEligible = true;
 
@@ -102,6 +106,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
     }
 
     private Bytes note() {
+        // Weight 0 makes the planners move this member's shards to the others.
         int weight = isHandingOver || isWatchRefused || !isEligible ? 0 : settings.weight();
         return ShardMember.note(
                 context().sessionOptions().ownerName(),

@@ -30,7 +30,7 @@ import org.slf4j.Logger;
  * the service. Every member runs a planner: the one that joined first at once, and the others after a pause, in case it
  * does not. If two of them commit a plan at the same time, one fails and plans again.
  *
- * <p>Confined to the serial executor of the owner.
+ * <p>Confined to the serial executor of the owner, except for {@link #refusal()}.
  */
 final class Planner {
 
@@ -72,7 +72,9 @@ final class Planner {
 
     private record Vacancy(List<Long> absent, long observer, long sinceNanos) {}
 
+    /** The remaining moves that {@link #SPREADS_PER_JOIN} allows. */
     private int spreads;
+
     private boolean isClosed;
     private boolean isCommitting;
     private boolean isMoving;
@@ -166,6 +168,7 @@ final class Planner {
         Plan before = view.plan().filter(plan -> plan.shards() == shards).orElseGet(() -> actual(members));
         int moving = moving(before, members);
         isMoving = moving > 0;
+        // Limit the shards in transit between members to a tenth, but allow at least one.
         int maxMoves = Math.max(1, shards / 10) - moving;
         ToIntFunction<ShardMember> loadElsewhere = loads.outside(name, members);
         reservations.update(before, view.members());
@@ -200,7 +203,7 @@ final class Planner {
         }
     }
 
-    /** Returns false while the stored plan, or the lack of one, is up to instances of another release. */
+    /** Returns false while instances with another number of shards, or of a newer release, control the service. */
     private boolean mayPlan() {
         Plan plan = view.plan().orElse(null);
         if (plan != null && view.members().stream().noneMatch(member -> member.fits(plan.shards()))) {

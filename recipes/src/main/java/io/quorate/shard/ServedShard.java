@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * the leader's work, until the shard is handed over. It reports failures of the task and of the election to
  * {@link ShardFailures}.
  *
- * <p>Confined to the serial executor of the owner, except for {@link #owned()} and {@link #isOnTaskThread()}.
+ * <p>Confined to the serial executor of the owner, except for {@link #owned()} and {@link #isOnTaskThread()}. The
+ * task's thread reports its begin and end through that executor.
  */
 final class ServedShard {
 

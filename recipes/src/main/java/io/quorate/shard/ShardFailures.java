@@ -209,6 +209,7 @@ final class ShardFailures {
             Failure failure = failures.get(shard);
             if (failure != null && failure.isDeclined && !failure.isFailing) {
                 long age = now - failure.lastNanos;
+                // A task that has run since before the failure shows that the fault is in the shard, not here.
                 if (age >= firstPause.toNanos() && age > longestRun) {
                     failure.timer.cancel();
                     failures.remove(shard);

@@ -110,6 +110,7 @@ final class Succession {
         long slots = before.slots().stream()
                 .filter(other -> other.name().equals(slot.name()))
                 .count();
+        // The name has this slot and the successor's, and the successor is its only present member.
         return slots == 2 && namesakes.size() == 1 && namesakes.get(0).joined() > slot.member();
     }
 }

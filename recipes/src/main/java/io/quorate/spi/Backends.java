@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the backend that a URI names among the providers on the class path or module path: for code that puts something
- * around it, as {@link io.quorate.breaker.guard.GuardedBackend} does, before it opens a client. All others call
+ * Finds the backend that a URI names among the providers on the class path or module path. Use it to wrap a backend,
+ * for example in a {@link io.quorate.breaker.guard.GuardedBackend}, before you open a client. Otherwise call
  * {@link Quorate#open(String)}.
  */
 public final class Backends {

@@ -28,7 +28,7 @@ public interface Export extends AutoCloseable {
      */
     CompletableFuture<Page> next();
 
-    /** Releases what the export holds. Idempotent. */
+    /** Releases the export's resources. Idempotent. */
     @Override
     void close();
 

@@ -66,8 +66,9 @@ public record Generation(State state, long offset, long start, String source, St
     }
 
     /**
-     * Returns a million for each second since the beginning of 2026. No backend commits that fast on average, so the
-     * result exceeds all revisions of a generation that began at or below this count.
+     * Returns a revision derived from the clock: a million for each second since the beginning of 2026. No backend
+     * commits that fast on average, so the result exceeds all revisions of a generation that began at or below this
+     * count.
      */
     public static long revisionAt(Instant time) {
         return revisionsBetween(CLOCK_START, time);

@@ -11,8 +11,9 @@ import java.util.Optional;
  * The backend and the namespace in which a client acts, and whether applications use them. Tools check it to find a
  * mistyped namespace.
  *
- * <p>A backend removes the queues of free locks, and does not know the namespace of a session. Clients therefore leave
- * {@link #USED}. An idle application without a namespace may show in {@code otherSessions} alone.
+ * <p>A backend removes the queues of free locks, and does not know the namespace of a session. An active namespace
+ * could therefore look empty, so clients create the entry {@link #USED}. An idle application without a namespace may
+ * show in {@code otherSessions} alone.
  *
  * @param name the address and the namespace, for people and without secrets
  * @param namespace the namespace from the root of the backend. On ZooKeeper it includes the path of the URI

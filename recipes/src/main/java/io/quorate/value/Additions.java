@@ -91,7 +91,7 @@ final class Additions {
         boolean isFirst;
         lock.lock();
         try {
-            // While the backend is down, callers give up, but no round comes to an end.
+            // Drop callers that gave up. During an outage no round ends, so the queue would only grow.
             for (Addition eldest = waiting.peek(); eldest != null && eldest.result.isDone(); eldest = waiting.peek()) {
                 waiting.remove();
             }
@@ -107,7 +107,7 @@ final class Additions {
         return addition.result;
     }
 
-    /** Returns whether an addition that was cancelled may count. */
+    /** Returns whether a cancelled addition may have been sent, and so may still change the number. */
     boolean mayCount(Addition cancelled) {
         lock.lock();
         try {
@@ -253,7 +253,7 @@ final class Additions {
         }
     }
 
-    /** Returns additions that certainly do not count to the head of those that wait. */
+    /** Returns additions that were certainly not committed to the head of the queue. */
     private void putBack(List<Addition> batch) {
         lock.lock();
         try {

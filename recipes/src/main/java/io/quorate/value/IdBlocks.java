@@ -22,12 +22,16 @@ import org.jspecify.annotations.Nullable;
  * Reserves blocks of ids. Block number <em>n</em> has the ids from {@code n * BLOCK_SIZE} on.
  *
  * <p>Any commit reserves the block whose number is its revision, because no other commit has that revision. To keep ids
- * above a floor, an offset is added to them. The offset is the value of the generator's entry, and never decreases. The
- * commit that stores it reserves a block. Each later reservation is a write to a child of that entry, on condition that
- * the offset has not changed. Reservations of several clients therefore do not conflict.
+ * above a floor (the highest id from an earlier source), an offset in blocks is added to the revision. The offset is
+ * the value of the generator's entry, and never decreases. The commit that stores it reserves a block. Each later
+ * reservation is a write to a child of that entry, on condition that the offset has not changed. Reservations of
+ * several clients therefore do not conflict.
  *
  * <p>A second entry elsewhere has a copy of the offset, so that the offset survives the deletion of either one. Each
  * commit that stores the offset writes both.
+ *
+ * <p>Any thread may reserve. If the cached offset or {@code wasReservedBefore} is outdated, the commit fails and is
+ * repeated.
  */
 final class IdBlocks {
 
@@ -43,6 +47,8 @@ final class IdBlocks {
     private volatile long leastOffset;
 
     private volatile @Nullable Offset offset;
+
+    /** Whether the child entry is assumed to exist, so that a reservation updates it instead of creating it. */
     private volatile boolean wasReservedBefore = true;
 
     /** The offset, and the revision of the entry that contains it. */

@@ -10,28 +10,34 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Returns ids that no other call for the same name has returned or will return, in any process.
  *
- * <p>Ids are positive, increase within a client, and have gaps. They depend neither on clocks nor on worker numbers: a
- * commit reserves {@value #BLOCK_SIZE} ids, and its revision says which. The generator reserves them ahead of time, so
- * most calls do not wait. Safe for use by many threads.
+ * <p>Ids are positive, increase within a client, and have gaps. They depend neither on clocks nor on worker numbers. A
+ * commit reserves a block of {@value #BLOCK_SIZE} ids, and no two commits have the same revision. The generator
+ * reserves blocks ahead of time, so most calls do not wait. Safe for use by many threads.
+ *
+ * <p>The <i>floor</i> is a number that all ids exceed. It lets an application continue ids from another source, such as
+ * a database sequence. A block begins at {@code (floor / BLOCK_SIZE + revision) * BLOCK_SIZE}. Revisions keep rising
+ * across a restore from a backup or a move to another backend, so neither needs a new floor.
  */
 public interface IdGenerator {
 
     /** How many ids one commit reserves. */
     int BLOCK_SIZE = 1024;
 
-    /** The key above all generators. */
+    /** The key above the entries of all generators. Each entry stores the generator's floor, in blocks. */
     @ForAuthors
     Key ROOT = Key.of("/ids");
 
-    /** The key above the copies of the floors. It lies apart, so that one recursive deletion cannot remove both. */
+    /**
+     * The key above a copy of each floor. It is outside {@link #ROOT}, so a floor survives the deletion of one tree.
+     */
     @ForAuthors
     Key FLOORS_ROOT = Key.of("/id-floors");
 
     /**
-     * Returns a generator whose ids are all above a floor, for an application that has taken its ids from elsewhere so
-     * far. The backend keeps the highest floor, which then holds for all clients. A restore or a move needs no floor.
+     * Returns a generator whose ids are all above a floor. The backend keeps the highest floor that any client has
+     * used, and applies it to all later blocks. {@code Quorate.idGenerator} passes 0, which suits new ids.
      *
-     * @param floor the highest id that is in use, or any higher number; 0 to 2<sup>62</sup> - 1
+     * @param floor at least the highest id from the earlier source, or 0 if there is none; at most 2<sup>62</sup> - 1
      * @throws IllegalArgumentException if the floor is out of its range
      * @throws SessionClosedException if the client is closed
      */
@@ -53,7 +59,8 @@ public interface IdGenerator {
 
     /**
      * Returns the next id without blocking. If it has to wait for the backend, the future completes on the callback
-     * executor.
+     * executor. The operation timeout does not apply. The future fails if the reservation fails, for example with
+     * {@link BackendUnavailableException}, or with {@link SessionClosedException} if the client is closed.
      */
     CompletableFuture<Long> nextAsync();
 }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Implements {@link IdGenerator}. It hands out ids from blocks that {@link IdBlocks} has reserved in the backend, and
  * reserves the next blocks meanwhile. Safe for use by many threads.
  *
- * <p>It keeps one block ahead at first. Each time that callers had to wait for a block, it keeps twice as many.
+ * <p>It keeps one block ahead at first. Each time that callers had to wait for a block, it keeps twice as many, up to
+ * {@value #MOST_AHEAD}.
  */
 final class ReservedIds implements IdGenerator {
 
@@ -32,7 +33,8 @@ final class ReservedIds implements IdGenerator {
     private final IdBlocks source;
     private final ReentrantLock lock = new ReentrantLock();
 
-    // Guarded by the lock.
+    // Guarded by the lock. A block is represented by its first id. The current block has the ids from next to end,
+    // exclusive; "requested" counts the reservations in flight.
     private final Deque<Long> blocks = new ArrayDeque<>();
     private final Deque<CompletableFuture<Long>> waiting = new ArrayDeque<>();
     private long next;
@@ -90,7 +92,7 @@ final class ReservedIds implements IdGenerator {
         return result;
     }
 
-    /** Returns an id, or {@link #NONE} if none is left. In that case, the caller that waits gets one later. */
+    /** Returns an id, or {@link #NONE} if none is left. In that case, a given waiter is queued for a later id. */
     private long take(@Nullable CompletableFuture<Long> waiter) {
         long id = NONE;
         int missing = 0;
@@ -100,7 +102,7 @@ final class ReservedIds implements IdGenerator {
             if (hasNext()) {
                 id = next++;
             } else if (waiter != null) {
-                // While the backend is down, callers give up, but no reservation comes to an end.
+                // Drop callers that gave up. During an outage no reservation ends, so the queue would only grow.
                 for (var eldest = waiting.peek(); eldest != null && eldest.isDone(); eldest = waiting.peek()) {
                     waiting.remove();
                 }
@@ -174,6 +176,7 @@ final class ReservedIds implements IdGenerator {
         answers.forEach(Runnable::run);
     }
 
+    /** Fails the waiters only if no other reservation is in flight, because that one could still serve them. */
     private void failed(Throwable failure) {
         List<CompletableFuture<Long>> affected = List.of();
         lock.lock();

@@ -57,7 +57,7 @@ final class CallWindow {
         return isTimeBased;
     }
 
-    /** Returns whether the window must {@link #advance} before it counts a call. Called by any thread. */
+    /** Returns whether the current second is over, so that {@link #advance} is due. Called by any thread. */
     boolean isBehind(long now) {
         return now - current.endNanos >= 0;
     }
@@ -92,6 +92,7 @@ final class CallWindow {
             current = new Second(now + SECOND_NANOS);
         }
         while (!earlier.isEmpty() && now - earlier.getFirst().endNanos >= slowNanos) {
+            // The large negative value makes leave() return false, so that no call is counted twice.
             for (long hanging = earlier.removeFirst().running.getAndSet(Long.MIN_VALUE / 2); hanging > 0; hanging--) {
                 slow.add(true);
             }
@@ -99,8 +100,8 @@ final class CallWindow {
     }
 
     /**
-     * Returns whether the last reading had bad calls but too few calls, so that a good call may open the circuit.
-     * Called by any thread.
+     * Returns whether the last {@link #read} found bad calls, but fewer calls than the minimum. Even a good call may
+     * then open the circuit, by reaching that minimum. Called by any thread.
      */
     boolean lacksCalls() {
         return lacksCalls;

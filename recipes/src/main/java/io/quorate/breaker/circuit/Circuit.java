@@ -44,6 +44,8 @@ public final class Circuit {
     private final Runnable onChange;
     private volatile CircuitBreakerOptions options;
     private volatile Phase phase;
+
+    /** Whether the circuit stays closed whatever the calls do. The lock guards this field and the next. */
     private boolean onlyCounts;
 
     /** The start of the present outage, or of the last manual transition. */
@@ -175,6 +177,7 @@ public final class Circuit {
                 close(now);
             } else if (next == State.OPEN) {
                 Open before = trial.before();
+                // The maximum keeps the round from overflowing.
                 moveTo(new Open(now, Math.max(before.round(), before.round() + 1), before.openedBy()));
             }
         }

@@ -64,7 +64,7 @@ final class Tally {
         }
     }
 
-    /** Moves a time-based window. The calls since the last move count as having ended at the first time. */
+    /** Moves a time-based window. The calls since the last move count as having ended at {@code endedNanos}. */
     void advance(long endedNanos, long now) {
         if (isCountBased) {
             return;

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Connects a {@link Circuit} to a backend. It counts the operations as calls, checks the members, and makes the trial
- * call itself.
+ * Connects a {@link Circuit} to a backend. It counts the operations as calls, checks the members of the backend, and
+ * makes the trial call (the probe) itself.
  *
  * <p>The members are checked regularly while the circuit is closed, and at the end of each wait. The trial begins only
  * after that check, because one unreachable member can make the check slow although the backend works.
@@ -66,7 +66,7 @@ final class BackendCircuit {
     private volatile long dueNanos;
     /** Stands for the request that awaits its answer. Completing it cancels the request. */
     private @Nullable CompletableFuture<?> pending;
-    /** The finding of a check or a probe, if that is about to open the circuit. */
+    /** The problem that a check or a probe has found. It becomes the reason of the next change to open. */
     private @Nullable String finding;
 
     private @Nullable BackendView lastView;
@@ -140,6 +140,7 @@ final class BackendCircuit {
                 null);
     }
 
+    /** Returns the time until the next check or deadline, but at least a millisecond. */
     private Duration retryAfter() {
         return Duration.ofNanos(Math.max(1_000_000, dueNanos - ticker.nanos()));
     }

@@ -18,8 +18,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session of a {@link GuardedBackend}. While the backend's circuit is open, it refuses new work. It never refuses an
- * operation that a waiter or the release of a lock needs. Safe for use by many threads.
+ * A session of a {@link GuardedBackend}. While the backend's circuit is open, it refuses new work. It never refuses to
+ * remove a ticket (a place in the queue of a lock), or to read a queue in which this session has one. Otherwise an open
+ * circuit would keep locks from being released or granted. Safe for use by many threads.
  */
 final class GuardedSession extends ForwardingSession {
 
@@ -78,22 +79,25 @@ final class GuardedSession extends ForwardingSession {
         });
     }
 
+    /** Runs an operation and counts its outcome if the circuit is closed. Otherwise fails it without sending it. */
     private <T> CompletableFuture<T> guarded(Supplier<CompletableFuture<T>> operation) {
         CompletableFuture<T> result = circuit.tryStart(operation);
         if (result != null) {
             return result;
         }
-        // A session that has ended explains that better than the guard.
+        // An ended session fails the operation itself. The caller needs that failure, not advice to retry.
         return session.state().isTerminal() ? operation.get() : CompletableFuture.failedFuture(circuit.refusal());
     }
 
     // ---------------------------------------------------------------- never refused
 
+    /** Always runs an operation. Unless the circuit is closed, {@code tryStart} returns null and it runs uncounted. */
     private <T> CompletableFuture<T> passed(Supplier<CompletableFuture<T>> operation) {
         CompletableFuture<T> result = circuit.tryStart(operation);
         return result == null ? operation.get() : result;
     }
 
+    /** Removes a ticket. Even if that fails, the caller no longer waits, so the ticket stops exempting reads. */
     @Override
     public CompletableFuture<Void> dequeue(Ticket ticket) {
         CompletableFuture<Void> removed = passed(() -> session.dequeue(ticket));

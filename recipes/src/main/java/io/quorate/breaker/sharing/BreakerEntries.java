@@ -91,7 +91,7 @@ final class BreakerEntries {
         for (WatchBatch.Change change : batch.changes()) {
             Entry entry = change instanceof WatchBatch.Change.Put put ? put.entry() : null;
             if (change.key().equals(overrideKey(root))) {
-                // Only an override from before the watch needs the wall clock.
+                // An override that was set unobserved is aged by the wall clock. With 0, its time starts now.
                 setOverride(entry, now, batch.initial() || batch.gap() ? wallMillis : 0);
             } else if (change.key().isChildOf(instancesKey)) {
                 if (entry == null) {

@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The circuit breakers of one client. There is one for each name, because two would each see only a part of the calls.
  *
- * <p>The registry refers to a breaker weakly, unless it has a listener or was used lately. So an application may derive
- * names from its data, and never has to close a breaker that other code still uses.
+ * <p>The registry refers to a breaker weakly, unless it has a listener or was used within ten minutes (at most 10,000
+ * such breakers). So an application may derive names from its data, and never has to close a breaker that other code
+ * still uses.
  */
 public final class BreakerRegistry {
 

@@ -52,7 +52,10 @@ final class BreakerWatch {
     /** A client that opens lazily must start soon even if the backend is down. */
     private static final Duration WAIT_WITHOUT_CONNECTION = Duration.ofSeconds(1);
 
-    /** The most reports of one client, so that many names cannot exhaust the limits that its locks depend on. */
+    /**
+     * The most reports (entries with a breaker's state and counts) that one client publishes, so that many names cannot
+     * exhaust the limits that its locks depend on.
+     */
     private static final int MAX_REPORTS = 200;
 
     /** From this number of reports on, a client publishes only the calls to services that fail for some instance. */
@@ -72,7 +75,7 @@ final class BreakerWatch {
     private final EntryCleanup cleanup = new EntryCleanup(this);
     private final CompletableFuture<Void> firstBatch = new CompletableFuture<>();
 
-    /** Whether a caller has waited in vain for the first entries, or has taken a future for them. */
+    /** Whether new breakers skip the wait for the first entries: one wait has failed, or the user called connect. */
     private volatile boolean hasWaited;
 
     private volatile boolean isCurrent;

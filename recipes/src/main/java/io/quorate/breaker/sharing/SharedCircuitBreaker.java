@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The implementation of a circuit breaker. A local {@link Circuit} decides about each call, on the caller's thread.
  * {@link Sharing} reports the calls to the other instances, and may delay a trial or impose an operator's override.
+ * Safe for use by many threads.
  *
  * <p>A breaker is not a {@link io.quorate.recipe.Recipe}, because it never closes: it protects calls after its client
  * has gone.

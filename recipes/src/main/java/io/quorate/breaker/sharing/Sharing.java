@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * things: an operator's {@linkplain #override() override}, and a {@linkplain #trialDelay() delay} of the next trial
  * while other instances test the same outage. Without other instances, or without the backend, there is no delay.
  *
+ * <p>A <i>step</i> publishes the report and computes the advice again. A <i>tick</i> is the step that runs once a
+ * second while the breaker has calls or is not closed.
+ *
  * <p>Safe for use by many threads. No method waits for the backend, and a breaker with regular calls takes no lock.
  */
 public final class Sharing implements AutoCloseable {
@@ -125,6 +128,7 @@ public final class Sharing implements AutoCloseable {
             hadOutcome = true;
         }
         if (isBad) {
+            // The maximum keeps the count from overflowing.
             streak = Math.max(streak, streak + 1);
         } else if (streak > 0 || !hadSuccess) {
             boolean hasRecovered = streak > 0 && state != State.CLOSED;
@@ -260,7 +264,8 @@ public final class Sharing implements AutoCloseable {
         if (isTick || !isTicking) {
             tickNanos = now + TICK_NANOS;
             isTicking = false;
-            // A call that has just seen the old value relies on the next tick.
+            // Clear the flag before reading hadCall. A concurrent onCall() then either sees false and steps itself, or
+            // has already set hadCall.
             isTicking = needsTicks || hadCall;
         }
         long delay = isTicking ? tickNanos - now : lastCallNanos + ACTIVE_NANOS - now;
@@ -292,7 +297,7 @@ public final class Sharing implements AutoCloseable {
     private Stream<Peer> failingAlike(BreakerEntries entries, Key own) {
         return entries.peers().stream()
                 .filter(peer -> !peer.key().equals(own) && peer.report().isFailing())
-                // Both times are up to a tick late.
+                // Each of the two times is recorded up to a tick late, hence the margin.
                 .filter(peer -> peer.failingSinceNanos() - lastSuccessNanos >= -2 * TICK_NANOS);
     }
 

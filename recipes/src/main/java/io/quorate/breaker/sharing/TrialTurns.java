@@ -74,6 +74,7 @@ final class TrialTurns {
         if (rejectedNanos - freeNanos < 0) {
             rejectedNanos = lastCallNanos;
         }
+        // Until a call is rejected after the wait, return a time beyond the next tick, which asks again.
         return rejectedNanos - freeNanos >= 0
                 ? rejectedNanos + delay
                 : Math.max(now, freeNanos) + 2 * BreakerWatch.TICK.toNanos();

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Decodes and validates with the user's codec and validators. If one of them throws, the entries are invalid. */
+/**
+ * Decodes and validates with the user's codec and validators. If one of them throws, the entries are invalid. Their
+ * messages may quote a secret, so {@code Redaction} masks the values before a problem is reported.
+ */
 public final class CheckedCodec<T> implements ConfigCodec<T> {
 
     /** Bounds the work and the messages that one hostile configuration can cause. */

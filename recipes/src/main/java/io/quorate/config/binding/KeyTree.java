@@ -23,7 +23,10 @@ final class KeyTree {
     private @Nullable Kind kind;
     private @Nullable String text;
     private boolean read;
+
+    /** Whether a shape has asked for this node by a valid name. {@code read} says that it also took the text. */
     private boolean known;
+
     private boolean secret;
 
     /** The list of valid names for children, for the message about an unknown key. */
@@ -105,6 +108,7 @@ final class KeyTree {
     }
 
     private void report(String hint, ConfigCodec.KeyReport keys) {
+        // A text is unknown if no shape took it. A null or an empty group or list is unknown if none asked for it.
         if (text == null ? kind != null && children.isEmpty() && !known : !read) {
             keys.unknown(key, "unknown key" + hint);
         } else if (text != null && secret) {

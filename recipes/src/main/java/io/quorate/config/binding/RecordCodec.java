@@ -69,6 +69,7 @@ public final class RecordCodec<T> implements ConfigCodec<T> {
     private T bind(List<TextValue> values, List<String> problems, BiConsumer<KeyTree, List<String>> report) {
         KeyTree tree = new KeyTree();
         for (TextValue value : values) {
+            // The shapes translate each spelling to the components' names. Below an unknown name, keep the rest as is.
             List<String> path = new ArrayList<>();
             Shape at = shape;
             for (String name : value.names()) {

@@ -24,6 +24,7 @@ final class Redaction {
     /** Shorter values occur in messages by chance. */
     private static final int SHORTEST = 5;
 
+    /** Values that are long enough to be masked, but are ordinary words of messages. */
     private static final Set<String> NO_SECRETS = Set.of("false");
 
     /** An element of a list, or the text after a key or a dash on a line of a document. */

@@ -39,11 +39,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Derives the {@link Shape} of a record from its type. */
+/**
+ * Derives by reflection the {@link Shape} of a record, which decodes it from the keys of a configuration. An
+ * unsupported component fails here, when the codec is created. To support another single value, add it to
+ * {@link #scalars()}.
+ */
 final class Shapes {
 
     private static final Map<Class<?>, Shape.Scalar> SCALARS = scalars();
 
+    /** The records that are being derived, to detect one that contains itself. */
     private final List<Class<?>> enclosing = new ArrayList<>();
 
     private Shapes() {}

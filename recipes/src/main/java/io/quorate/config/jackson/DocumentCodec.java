@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes a configuration that is one JSON or YAML document, and encodes and decodes the value of an
  * {@link io.quorate.value.AtomicValue}. {@link JacksonCodec} and {@link Jackson3Codec} create one for their version of
- * Jackson. The former describes the rules.
+ * Jackson.
+ *
+ * <p>A value is created in one of two ways. The <i>binder</i> applies Quorate's rules for records to the parsed values.
+ * If it cannot handle the type or the user's settings, Jackson's <i>mapper</i> binds the document.
  */
 public abstract class DocumentCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
 
@@ -71,11 +74,12 @@ public abstract class DocumentCodec<T> implements ConfigCodec<T>, ValueCodec<T> 
     /** Passes each token of a document on. */
     abstract void parse(byte[] document, DocumentValues values);
 
-    /** Lets the mapper create a configuration without its unknown properties, or else an atomic value. */
+    /** Binds a document with the mapper. A configuration ignores unknown properties; an atomic value refuses them. */
     abstract @Nullable T map(byte[] document, boolean isConfiguration);
 
     /**
-     * Reports the next unknown property after some. Returns false if there is none, or if another error comes first.
+     * Reports the first unknown property after the skipped ones. Returns false if there is none, or if another error
+     * comes first.
      */
     abstract boolean reportUnknown(byte[] document, int skipped, BiConsumer<String, String> unknown);
 

@@ -82,6 +82,7 @@ final class DocumentValues {
             case "START_ARRAY" -> Kind.LIST;
             case "VALUE_NULL" -> Kind.NULL;
             default -> {
+                // A width of two more than the text means quotes, which make it a string.
                 boolean isNull = isYaml && NULLS.contains(text) && width != text.length() + 2;
                 refuseIf(isNull && (isForMapper || width != text.length()), "ambiguous; write null, or add quotes");
                 yield isNull ? Kind.NULL : Kind.TEXT;

@@ -137,7 +137,7 @@ public final class Jackson3Codec<T> extends DocumentCodec<T> {
         }
     }
 
-    /** Only Jackson's exception has the right path. */
+    /** Reads the document again for each unknown property, because only Jackson's exception has the right path. */
     @Override
     boolean reportUnknown(byte[] document, int skipped, BiConsumer<String, String> unknown) {
         try {
@@ -152,6 +152,7 @@ public final class Jackson3Codec<T> extends DocumentCodec<T> {
         }
     }
 
+    /** Returns whether the user's mapper reads a class differently from a new one. The mapper must then bind it. */
     private static boolean hasSettings(ObjectMapper mapper, Class<?> part) {
         if (!settings(mapper, part).equals(settings(JsonMapper.shared(), part))) {
             return true;

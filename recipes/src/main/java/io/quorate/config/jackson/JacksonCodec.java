@@ -156,7 +156,7 @@ public final class JacksonCodec<T> extends DocumentCodec<T> {
         }
     }
 
-    /** Only Jackson's exception has the right path. */
+    /** Reads the document again for each unknown property, because only Jackson's exception has the right path. */
     @Override
     boolean reportUnknown(byte[] document, int skipped, BiConsumer<String, String> unknown) {
         try {
@@ -171,6 +171,7 @@ public final class JacksonCodec<T> extends DocumentCodec<T> {
         }
     }
 
+    /** Returns whether the user's mapper reads a class differently from a new one. The mapper must then bind it. */
     private static boolean hasSettings(ObjectMapper mapper, Class<?> part) {
         if (!settings(mapper, part).equals(settings(new ObjectMapper(), part))) {
             return true;

@@ -53,7 +53,7 @@ final class Types {
         }
     }
 
-    /** Only records, enums and classes of the JDK are certain. Any other class may have a subclass with a secret. */
+    /** Returns false only for records, enums and classes of the JDK. Any other class may be or contain a secret. */
     static boolean mayBeSecret(Class<?> part) {
         return part == Object.class || !(part.isRecord() || part.isEnum() || isOfJdk(part));
     }
@@ -98,7 +98,7 @@ final class Types {
         return deserializer.getClass().getName().matches("(com\\.fasterxml|tools)\\.jackson\\..*");
     }
 
-    /** Returns values as keys spell them. A mapper that refuses one has its own names of constants, or date format. */
+    /** Returns sample values in Quorate's spelling. A mapper that refuses one has its own enum names or date format. */
     static Stream<String> samples(Class<?> part) {
         if (part.isEnum()) {
             return Stream.of(part.getEnumConstants())

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * The answers of the running instances to a check, and the rules that decide whether the candidate is published. The
- * candidate is the whole configuration as it would be after the update.
+ * candidate is the whole configuration as it would be after the update. It is refused if an instance refuses it, if no
+ * instance knows a new key (probably a typo), or if a rollout changes a key that needs a restart.
  *
  * @param silent the instances that did not answer
  */
@@ -90,7 +91,7 @@ record Answers(List<Reply> replies, List<Instance> silent) {
                 .toList();
     }
 
-    /** Returns whether the update brings a key. One that was published before must not stop later updates. */
+    /** Returns whether the update adds or changes a key. An unknown key published earlier must not block updates. */
     private boolean isNew(String key, ConfigEntries base, ConfigEntries after) {
         Bytes value = after.asMap().get(key);
         if (value == null) {
@@ -107,7 +108,7 @@ record Answers(List<Reply> replies, List<Instance> silent) {
                 .allMatch(reply -> covers(reply.answer().unknownKeys().keySet(), key));
     }
 
-    /** An earlier publish may have left such a key, which must not stop later rollouts. */
+    /** Returns whether an unchanged key still needs a restart from an earlier publish. It must not block rollouts. */
     private boolean isWaitingForRestart(String key, ConfigEntries base, ConfigEntries after) {
         return Objects.equals(base.asMap().get(key), after.asMap().get(key))
                 && answering().stream()

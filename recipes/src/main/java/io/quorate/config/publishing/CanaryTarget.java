@@ -67,8 +67,9 @@ sealed interface CanaryTarget {
     }
 
     /**
-     * A number of the instances that use the change, or a percentage that is rounded up. Each part of the change gets
-     * at least one instance, or its own percentage. The canary keeps the instances that it has.
+     * A number of the instances that use the change, or a percentage that is rounded up. Instances may use different
+     * parts of the change, such as different keys. Each part gets at least one of its users, or the percentage of them.
+     * The canary keeps the instances that it has.
      */
     record Share(Rollout.Step size) implements CanaryTarget {
 

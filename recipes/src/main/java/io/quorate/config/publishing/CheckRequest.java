@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the running instances to check one candidate, which is the configuration after an update. Writes it into an
- * entry that the session owns, waits until each instance has answered in its status or is gone, and removes it.
- * Confined to its own serial executor.
+ * entry that the session owns, waits until each instance has answered in its status or is gone, and removes it. Call
+ * {@link #send} once, from any thread. The later steps run on its own serial executor.
  */
 final class CheckRequest implements WatchListener {
 
@@ -165,7 +165,7 @@ final class CheckRequest implements WatchListener {
                         .toList()));
     }
 
-    /** A candidate ends with its session, so the caller need not doubt whether anything has changed. */
+    /** Fails the request. An unknown outcome becomes a certain failure, because a candidate publishes nothing. */
     private @Nullable Void fail(Throwable failure) {
         QuorateException cause = Failures.of(failure);
         result.completeExceptionally(

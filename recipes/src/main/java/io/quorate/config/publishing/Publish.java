@@ -48,7 +48,7 @@ final class Publish {
 
     private static final Logger log = EscapingLogger.of(Publish.class);
 
-    /** If so many attempts fail, the reason is not another publisher but entries that do not permit the change. */
+    /** If this many attempts fail, the reason is not another publisher but entries that do not permit the change. */
     private static final int MAX_ATTEMPTS = 100;
 
     private final ConfigStore store;
@@ -100,7 +100,10 @@ final class Publish {
         }));
     }
 
-    /** The commit never changes the root, so only the update's own condition names it. */
+    /**
+     * Returns whether the update's expected revision is outdated, which no retry can fix. Only that failure names the
+     * root key, because the commit never changes the root.
+     */
     private boolean isOutdatedUpdate(Throwable failure) {
         return Failures.cause(failure) instanceof CommitFailedException failed
                 && failed.key().equals(store.keys().root());

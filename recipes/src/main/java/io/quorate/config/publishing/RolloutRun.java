@@ -88,12 +88,16 @@ final class RolloutRun {
             Comparator.comparingLong(instance -> instance.session().value()));
 
     private Head head = Head.NONE;
+
+    /** How many of the two watches, on the tree and on the instances, still lack their first batch. */
     private int missingWatches = 2;
 
     /** Tests the condition that the rollout waits for. */
     private Runnable onChange = () -> {};
 
     private long revision;
+
+    /** The instances of the step that is baking, or that baked last. */
     private List<SessionId> baked = List.of();
 
     /** The instances that use the change, by the check of the latest step. Those outside the canary are not updated. */
@@ -131,7 +135,7 @@ final class RolloutRun {
                             store.release(question);
                         },
                         executor)
-                // A stage that its caller has cancelled skips its action.
+                // A cancelled stage would skip the clean-up above, so the caller gets a copy.
                 .copy();
     }
 
@@ -193,7 +197,10 @@ final class RolloutRun {
         });
     }
 
-    /** A value may make each instance shut itself down, so it must not reach one after the other. */
+    /**
+     * Limits the stops in one step. The new value may make instances shut themselves down, and unlimited replacement
+     * would then stop all of them, one after the other.
+     */
     private int allowedStops(int users) {
         return Math.max(users < 4 ? 1 : 2, baked.size() / 4);
     }

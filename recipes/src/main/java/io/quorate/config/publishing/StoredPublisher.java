@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 /**
  * The implementation of a publisher. It runs each operation on the client's current session, limits the time of
  * blocking calls, and completes futures on the callback executor. {@link Publish} and {@link RolloutRun} do the work.
+ * Immutable.
  */
 public final class StoredPublisher implements ConfigPublisher {
 
@@ -121,6 +122,7 @@ public final class StoredPublisher implements ConfigPublisher {
         try {
             while (true) {
                 CompletableFuture<Boolean> next = new CompletableFuture<>();
+                // Set the wake-up first, then read isDone, then drain. This order misses neither a line nor the end.
                 wake.set(next);
                 boolean isDone = rollout.isDone();
                 Stream.generate(lines::poll).takeWhile(Objects::nonNull).forEach(Runnable::run);

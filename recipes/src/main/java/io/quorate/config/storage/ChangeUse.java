@@ -23,7 +23,7 @@ public record ChangeUse(Set<String> keys, String kind) {
 
     static final ChangeUse NONE = new ChangeUse(Set.of(), "");
 
-    /** The kind of a codec that reports nothing. It may use any key, but cannot stand in for one that is known to. */
+    /** The kind of a codec that reports nothing. It may use any key, but does not replace a known user of that key. */
     private static final String UNREPORTED = "unreported";
 
     /**

@@ -82,7 +82,7 @@ public record ConfigStore(RecipeContext context, Session session, String name, C
         if (revision == 0) {
             return completedFuture(new Content(0, tree.plain()));
         }
-        // The session has seen the head that names the revision.
+        // Read.ANY suffices: the session has seen the head, which was committed no earlier than the revision.
         return session.get(keys.revision(revision), Read.ANY)
                 .thenApply(entry -> entry.flatMap(StoredRevision::parse)
                         .map(stored -> new Content(revision, stored.entries()))
@@ -191,6 +191,7 @@ public record ConfigStore(RecipeContext context, Session session, String name, C
         if (ops.isEmpty()) {
             return removeParents().thenApply(done -> false);
         }
+        // Leave room for the head and the audit record.
         int count = Math.min(ops.size(), session.capabilities().maxCommitSize() - 2);
         AuditedAction action = context.auditLog()
                 .action(count < ops.size() ? "config delete in part" : "config delete", name)

@@ -22,12 +22,12 @@ import java.util.stream.Stream;
 
 /**
  * The entry that names the revisions in use: the published ones, and a canary that only some instances run. Each change
- * of a configuration is one commit that replaces the head as it was read. So a publish cannot pass a canary, and a late
- * commit cannot overwrite a newer one.
+ * of a configuration is one commit that replaces the head as it was read. So a publish cannot overlook a canary, and a
+ * late commit cannot overwrite a newer one.
  *
  * @param last the highest number that any revision has had
  * @param history the published revisions that are kept, the oldest first and the current one last. It begins with 0,
- *     the state before the first publish, until it is full
+ *     the state before the first publish, until the limit displaces that
  * @param limit the greatest length of the history
  * @param rollout the name of the session-owned entry without which the canary does not count; empty if it needs none
  * @param withdrawn the reasons for the latest withdrawn canaries, by their revisions. They are apart from the history,

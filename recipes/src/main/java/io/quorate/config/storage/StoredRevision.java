@@ -20,8 +20,8 @@ import java.util.TreeMap;
  * The stored form of a revision or a candidate, which never changes: a heading, a time, the author, the comment, the
  * number of keys, and then keys and values with their lengths.
  *
- * @param restoredAt the time of the publish in milliseconds if the entry comes from a backup, and so has another one;
- *     otherwise 0
+ * @param restoredAt the time of the publish in milliseconds if the entry was restored from a backup, which gives it a
+ *     new creation time; otherwise 0
  */
 public record StoredRevision(long restoredAt, String author, String comment, ConfigEntries entries) {
 

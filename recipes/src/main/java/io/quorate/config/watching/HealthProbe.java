@@ -18,8 +18,9 @@ import org.slf4j.Logger;
  * Calls the user's health check while the watcher runs a canary, which is a revision on trial. The first failure holds
  * until that canary ends, so that a publisher cannot miss it.
  *
- * <p>Confined to the serial executor of the watcher. The check does not run among the watcher's other callbacks: if the
- * canary makes it hang, the watcher must still return to the published revision.
+ * <p>Confined to the serial executor of the watcher. Only the check itself runs on the callback executor, separately
+ * from the watcher's other callbacks: if the canary makes it hang, the watcher must still return to the published
+ * revision.
  */
 final class HealthProbe {
 

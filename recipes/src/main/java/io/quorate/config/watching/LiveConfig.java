@@ -38,12 +38,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Watches one configuration: passes the revisions that the head names to a {@link ConfigSelector}, and reports its
- * decisions to the user and to the publishers.
+ * Watches one configuration: passes the revisions that its head entry names (the published one and a canary) to a
+ * {@link ConfigSelector}, and reports its decisions to the user and to the publishers.
  *
  * <p>The serial executor applies the batches and writes the status. The selector, the file and their timers are
  * confined to {@link #callbacks()}, because they run the user's code or may block. A slow listener therefore delays the
- * next snapshot of this watcher only, and the states that are published meanwhile become one.
+ * next snapshot of this watcher only, and the states that are published meanwhile are merged. Any thread may call the
+ * public methods.
  */
 public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements ConfigWatcher<T> {
 
@@ -94,7 +95,7 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
         if (settings.lastGoodFile().isEmpty() && settings.codec().hasDefaults()) {
             CompletableFuture<Session> session = watcher.context().session();
             if (!session.isDone() || session.isCompletedExceptionally()) {
-                // After a lazy start, the caller may need a value before any other thread has run.
+                // After a lazy start, the caller may need a value at once. No other thread uses the selector yet.
                 watcher.fallBack();
             }
         }
@@ -201,6 +202,7 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
         loader.follow(requireNonNull(store), tree);
         status.ifPresent(reporter -> reporter.check(requireNonNull(store), tree));
         status.ifPresent(reporter -> reporter.answerRollout(tree));
+        // The revisions must first be read and validated. Decisions publishes the snapshot later.
         return null;
     }
 

@@ -26,7 +26,7 @@ final class RequestHistory {
     /** About ten minutes. */
     private static final int MAX_SLICES = 600;
 
-    /** The past ends after this many requests, so that it is as recent as the traffic allows. */
+    /** The baseline for a canary covers about this many of the latest requests, so that it is recent. */
     private static final int PAST_REQUESTS = 1000;
 
     /** The most bytes of a question. A longer value is the entry of another program. */
@@ -114,7 +114,10 @@ final class RequestHistory {
         return report;
     }
 
-    /** Leaves out other revisions. The errors of a withdrawn canary would otherwise excuse its next attempt. */
+    /**
+     * Returns the baseline: the latest requests under the published revision. With other revisions, the errors of a
+     * withdrawn canary would excuse its next attempt.
+     */
     private Tally past() {
         Tally sum = Tally.NONE;
         for (Slice slice : slices) {

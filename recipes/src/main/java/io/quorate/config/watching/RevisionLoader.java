@@ -141,7 +141,8 @@ final class RevisionLoader {
                                 own,
                                 earlier(store, named),
                                 named.headEntry().isPresent()))
-                // A publish may just have removed the revision. The watch reports that before this reply.
+                // A publish may just have removed the revision. Read the head before failing: the watch then reports
+                // the new head first, and onRead ignores this outdated failure.
                 .exceptionallyCompose(failure ->
                         store.session().get(store.keys().head(), Read.ANY).thenCompose(head -> failedFuture(failure)));
     }

@@ -61,7 +61,7 @@ final class StatusReporter {
     private final HealthProbe health;
     private final Optional<RequestHistory> requests;
 
-    /** The open candidates by their ids. A state and not events, so that none pile up while the user's code hangs. */
+    /** The open candidates by their ids. Kept as one state, so that none pile up while the user's code hangs. */
     private final Listeners<Map<Long, Entry>> candidates;
 
     /** Confined to the callback executor. */

@@ -46,7 +46,10 @@ final class Backlog {
     private final Deque<Request> waiting = new ArrayDeque<>();
     private final List<Request> sent = new ArrayList<>();
     private final List<ExchangeWatch> watches = new ArrayList<>();
+
+    /** The ranges that the store watches for this session. Each exchange sends only the difference. */
     private Set<KeyRange> watchedInStore = Set.of();
+
     private long number;
     private long seenRevision;
 
@@ -155,6 +158,7 @@ final class Backlog {
     void deliver(Exchange.Reply reply, boolean gap) {
         seenRevision = reply.revision();
         watches.forEach(watch -> watch.update(reply, gap));
+        // The same exchange is sent again, so its requests stay in "sent".
         if (reply.postponed()) {
             return;
         }

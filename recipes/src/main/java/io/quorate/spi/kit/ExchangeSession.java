@@ -45,7 +45,8 @@ import org.slf4j.Logger;
  * A session of an {@link ExchangeBackend}. It sends one {@link Exchange} (a batch of operations that also renews the
  * session) at a time, and repeats it until there is a reply.
  *
- * <p>The event loop owns all state except the volatile fields. Only the I/O thread waits for the store.
+ * <p>Any thread may call the public methods. The event loop changes all state; others read the volatile deadline. Only
+ * the I/O thread waits for the store.
  */
 final class ExchangeSession implements Session {
 
@@ -75,7 +76,9 @@ final class ExchangeSession implements Session {
     /** Whether a change notification or a renewal needs an exchange, even if no operation waits. */
     private boolean isExchangeDue;
 
+    /** Whether the session is closing, and waits for its pending operations. */
     private boolean isDraining;
+
     private boolean hasEnded;
 
     ExchangeSession(
@@ -405,6 +408,7 @@ final class ExchangeSession implements Session {
         eventLoop.post(() -> {
             if (!isDraining && !state().isTerminal()) {
                 isDraining = true;
+                // Pending operations get half of the close timeout. The store gets the other half to end the session.
                 eventLoop.schedule(this::endInStore, closeTimeout.dividedBy(2));
                 sendNext();
             }

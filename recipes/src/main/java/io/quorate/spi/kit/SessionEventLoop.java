@@ -192,6 +192,7 @@ public final class SessionEventLoop implements EventLoop {
         void arm() {
             timers.add(this);
             pending = executor.schedule(this, Math.max(0, dueNanos - ticker.nanos()), TimeUnit.NANOSECONDS);
+            // A concurrent close() may have missed the new future.
             if (!open.get()) {
                 close();
             }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * A {@link BackendView} as text, for a backend that sends it to another process. It has one line for the whole and one
  * for each member, with tabs between the fields. A reader ignores other lines and further fields, so that a later
- * release can add some. Latencies and the numbers of sessions are left out.
+ * release can add some. An unknown number is written as -1. Latencies and the numbers of sessions are left out.
  */
 @ForAuthors
 public final class ViewText {
