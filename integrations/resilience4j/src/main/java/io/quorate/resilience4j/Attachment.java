@@ -22,7 +22,14 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the events of one breaker to its {@link Sharing}, and applies the delay and the override to the breaker. */
+/**
+ * Connects one Resilience4j breaker to its {@link Sharing}, which coordinates it with the other instances. It reports
+ * the breaker's calls and transitions, and applies two things in return: the <i>delay</i>, which extends the open state
+ * after a failed trial, and an operator's <i>override</i>, which forces a state.
+ *
+ * <p>Events arrive on the application's threads, concurrently with {@link #refresh}. After {@link #start}, overrides
+ * are applied on a serial executor.
+ */
 final class Attachment implements Sharing.Breaker {
 
     private final CircuitBreaker breaker;

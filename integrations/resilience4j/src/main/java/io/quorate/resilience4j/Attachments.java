@@ -15,7 +15,10 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 
-/** The registries and breakers that one client shares. It keeps none of them from being garbage. */
+/**
+ * Gives each breaker of the followed Resilience4j registries an {@link Attachment}, which shares its state through one
+ * client. It holds registries and breakers weakly, so that unused ones can be collected. Thread-safe.
+ */
 final class Attachments {
 
     private static final Logger log = EscapingLogger.of(Attachments.class);
@@ -36,8 +39,9 @@ final class Attachments {
         return host.context().shared(Attachments.class, Attachments::new);
     }
 
+    /** Attaches the present and future breakers of a registry. A second call for a registry adds nothing. */
     void follow(CircuitBreakerRegistry registry) {
-        // The first breaker of a client waits for the overrides. This unused one spares a request that wait.
+        // A client's first breaker blocks until the overrides are loaded. Wait here, and not in a later request.
         new Attachment(context, CircuitBreaker.ofDefaults("unused")).close();
         boolean isFirst = registries.isEmpty();
         if (!registries.add(registry)) {

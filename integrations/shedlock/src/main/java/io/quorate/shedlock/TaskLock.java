@@ -12,7 +12,13 @@ import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
-/** The lock of a running task. An extension replaces it by another one on the same lease. */
+/**
+ * ShedLock's handle for one running task. It releases the lease when the task ends, or when a timer on the client's
+ * event loop reaches {@code lockAtMostFor}. The {@link Reservation} enforces {@code lockAtLeastFor}.
+ *
+ * <p>Extending the lock passes the lease to a new object with a new timer. {@link #isOver} decides the race between the
+ * task's thread and the timer.
+ */
 final class TaskLock extends AbstractSimpleLock {
 
     private final Quorate quorate;

@@ -32,7 +32,10 @@ public final class CircuitBreakers {
     // This object's monitor guards the fields below, and all changes of options.
     private BreakerProperties properties;
 
-    /** The original of each applied set of options. The client may restore that set when a freed name returns. */
+    /**
+     * Maps applied options to the options that the breaker had before any property applied. The client may give a freed
+     * breaker its last options back, and a property that was removed since must not survive in them.
+     */
     private final Map<CircuitBreakerOptions, CircuitBreakerOptions> originals = new WeakHashMap<>();
 
     @SuppressWarnings("UnusedVariable") // Keeps the breakers that properties name, and with them their options.

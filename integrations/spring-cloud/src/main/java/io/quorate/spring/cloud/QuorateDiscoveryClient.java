@@ -18,8 +18,8 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Answers from a copy of all services, which one watch keeps up to date from the first call on. Asking for unknown
- * services therefore costs no memory.
+ * Implements Spring Cloud's service discovery. It answers from a copy of all services, which one watch keeps up to date
+ * from the first call on. Asking for unknown services therefore costs no memory. Thread-safe.
  *
  * <p>Unlike a {@link io.quorate.discovery.ServiceBalancer}, it does not keep vanished instances: it never learns
  * whether they answer.

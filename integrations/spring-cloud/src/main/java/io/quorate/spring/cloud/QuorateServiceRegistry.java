@@ -14,7 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
-/** Keeps instances registered. Registering does not wait for the backend; deregistering waits for the drain time. */
+/**
+ * Implements Spring Cloud's registry with one {@link ServiceRegistration} for each instance. Registering does not wait
+ * for the backend. Deregistering blocks for the drain time, in which callers stop sending requests. Thread-safe.
+ */
 final class QuorateServiceRegistry implements ServiceRegistry<Registration> {
 
     private static final String UP = "UP";

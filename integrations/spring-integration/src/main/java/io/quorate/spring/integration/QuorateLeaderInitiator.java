@@ -92,7 +92,8 @@ public final class QuorateLeaderInitiator implements SmartLifecycle, Application
         try {
             candidate.onGranted(term);
             events.publishOnGranted(this, term, role);
-            // The candidate may have ignored the interrupt.
+            // Hold the role until the end of the term interrupts this thread. The candidate may have consumed that
+            // interrupt already, so check first.
             if (!leadership.shouldStop()) {
                 new CountDownLatch(1).await();
             }

@@ -32,7 +32,10 @@ final class Consequences {
     private static final Duration SESSION_LIMIT = Duration.ofSeconds(5);
     private static final Duration CALLBACK_LIMIT = Duration.ofSeconds(1);
 
-    /** A waiter needs an event, a listing of its queue, and perhaps a watch. Each round completes one request. */
+    /**
+     * The requests in a row that {@link #awaitCaughtUp} waits for. A lock waiter reacts to an event with a listing of
+     * its queue, and perhaps with a new watch. Each round lets one such step complete.
+     */
     private static final int ROUNDS = 4;
 
     private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(50);

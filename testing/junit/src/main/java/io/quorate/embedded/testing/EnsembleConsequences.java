@@ -11,7 +11,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** Decides which members and sessions of an embedded ensemble a fault waits for. Thread-safe. */
+/**
+ * Lets a method of {@link Faults} wait until an embedded ensemble and its clients have reacted to the fault. It selects
+ * the members and sessions that can still answer, and {@link Consequences} waits for those sessions.
+ *
+ * <p>Thread-safe. The <i>loop</i> is the thread that runs the members, and only code on it may read their state.
+ */
 final class EnsembleConsequences {
 
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(10);
@@ -52,7 +57,7 @@ final class EnsembleConsequences {
 
     /** Waits until the clients have processed what a fault has sent them, such as the loss of a connection. */
     void awaitNoticed() {
-        // The loop may begin the first task before it has looked at the members again.
+        // Pass through the loop once more: it may run the first task before it has stepped the members again.
         environment.controls().onLoop(() -> true);
         waitFor(runningSessions()).awaitReceived();
     }
@@ -92,6 +97,7 @@ final class EnsembleConsequences {
 
     // ---- on the loop
 
+    /** Returns whether a quorum has to form: no link is cut or delayed, and a majority is healthy. */
     private boolean mustServe() {
         return environment.unreliableNetwork().isReliable() && healthyMembers().size() > ensemble.members() / 2;
     }

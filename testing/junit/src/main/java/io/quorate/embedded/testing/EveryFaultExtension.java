@@ -21,10 +21,17 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 import org.junit.jupiter.api.extension.TestWatcher;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/** Plans the runs of {@link EveryFault}. JUnit asks for each invocation after the previous one has ended. */
+/**
+ * Plans the runs of a test with {@link EveryFault}, which together are a <i>sweep</i>. The test has several
+ * <i>instances</i> of an application, which work one after the other. The first runs have no fault, and record the
+ * <i>steps</i> of each instance, such as its requests. Each later run injects one fault at one of these steps.
+ *
+ * <p>JUnit must ask for each invocation after the previous one has ended, because the plan depends on its result.
+ */
 @Incubating
 public final class EveryFaultExtension implements TestTemplateInvocationContextProvider {
 
+    /** The configuration parameter that selects one run with a fault by its name. */
     private static final String ONLY = "quorate.fault";
 
     /** Creates the extension. JUnit calls this. */
@@ -89,7 +96,7 @@ public final class EveryFaultExtension implements TestTemplateInvocationContextP
             return Optional.of(previous);
         }
 
-        /** Takes each fault once, in the order that leaves it the most rivals. */
+        /** Takes each fault once, from the recording in which the most other instances work after the affected one. */
         private List<StepFault> chooseFaults() {
             Map<String, StepFault> byName = new LinkedHashMap<>();
             recordings.stream()

@@ -10,7 +10,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/** The environment of an ensemble, with faults on command. */
+/**
+ * Wraps the network, clocks, disks and event loops of an embedded ensemble, so that {@link Faults} can make them fail.
+ * The ensemble calls the methods of {@link Environment}, and the other methods return the switches for the faults.
+ *
+ * <p>Any thread may call the methods, but only the thread that runs the members may use the network.
+ */
 final class FaultEnvironment implements Environment {
 
     private final Environment plain;

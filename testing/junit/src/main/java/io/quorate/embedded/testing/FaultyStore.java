@@ -13,11 +13,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage of a member whose disk may fail. After a failed fsync, this run of the member makes nothing durable any
- * more. The next run finds the data that was durable before.
+ * Wraps the storage of a member, and fails as the test's {@link DiskFaults} demand. A failed fsync is reported to the
+ * listener once. All later writes are dropped without an answer, so a restart finds only what was durable before.
+ *
+ * <p>Each start of a member gets a new object. Not thread-safe: only the thread that runs the member may write.
  */
 final class FaultyStore implements MemberStore {
 
+    /** The space that {@link #health} reports while the test has filled the disk. Writes still succeed. */
     private static final FreeSpace FILLED =
             new FreeSpace("the disk that the test has filled", 0, 64 << 20, true, Optional.empty());
 

@@ -17,7 +17,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Finds the resources that a test has left behind in its ensemble, and that it could have closed. */
+/**
+ * Finds the resources that a test has left behind in its ensemble, and that it could have closed.
+ *
+ * <p>The test's thread creates it while the clients are open, calls {@link #inEnsemble}, closes the ensemble, and then
+ * calls {@link #threads}. Closing is asynchronous, so each search repeats until it finds nothing or the grace ends.
+ */
 final class LeakDetector {
 
     private final TestEnsemble ensemble;
@@ -56,6 +61,7 @@ final class LeakDetector {
         return found;
     }
 
+    /** Reads the state of the members, so it must run on their loop. */
     private List<String> find() {
         Map<SessionId, List<String>> owned = new HashMap<>();
         for (Entry entry : ensemble.newest().state().snapshot(Key.ROOT).entries()) {
@@ -113,6 +119,7 @@ final class LeakDetector {
         while (root.getParent() != null) {
             root = root.getParent();
         }
+        // The count is an estimate, and enumerate() silently drops the threads that do not fit.
         Thread[] all = new Thread[root.activeCount() * 2 + 16];
         int count = root.enumerate(all);
         List<String> leaks = new ArrayList<>();

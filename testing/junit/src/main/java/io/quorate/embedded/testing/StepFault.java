@@ -13,7 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The fault of one run of a sweep.
+ * The fault of one run of a sweep, which repeats a test with each fault at each step of each instance of the
+ * application. The instances work one after the other, and the <i>rivals</i> of one are those that follow it.
  *
  * @param recording the run without faults that has taken the step
  */
@@ -21,7 +22,10 @@ record StepFault(Kind kind, Step step, Recording recording) {
 
     private static final int MAX_CAUSES = 32;
 
-    /** The effect of a fault. Each one ends the session, except for a delay. */
+    /**
+     * The effect of a fault. Each one ends the session, except for a delay. A lost reply lets the commit happen first.
+     * A stall and a delay also hold the instance while its rivals work.
+     */
     enum Kind {
         END_OF_SESSION,
         LOST_REPLY,

@@ -27,7 +27,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The backend of one client of a {@link TestStore}. Each fault returns the action that heals it. Thread-safe. */
+/**
+ * The backend of one client of a {@link TestStore}. It opens sessions in the shared store through connections that fail
+ * on command. Each fault returns the action that heals it. Faults may overlap, so it counts them. Thread-safe.
+ */
 final class StoreClient implements Backend {
 
     private final TestStore store;
@@ -35,6 +38,8 @@ final class StoreClient implements Backend {
     private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
     private final AtomicInteger cuts = new AtomicInteger();
     private final AtomicInteger pauses = new AtomicInteger();
+
+    /** One token for each reply to a write that is still to be lost. Healing removes its own token. */
     private final Queue<Object> lostReplies = new ConcurrentLinkedQueue<>();
 
     StoreClient(TestStore store, Backend shared) {
@@ -54,6 +59,7 @@ final class StoreClient implements Backend {
         return sessions.stream().filter(session -> !session.state().isTerminal());
     }
 
+    /** Fails all requests from now on. Waits until the sessions have noticed, unless a pause blocks them. */
     Runnable cut() {
         cuts.incrementAndGet();
         if (pauses.get() == 0) {
@@ -68,6 +74,7 @@ final class StoreClient implements Backend {
         boolean isFirst = pauses.getAndIncrement() == 0;
         for (Session session : sessions) {
             CompletableFuture<Void> paused = afterQueuedTasks(session, resumed::join);
+            // During an earlier pause, the event loop cannot begin this task.
             if (isFirst) {
                 TestStore.await("the client is paused", paused);
             }

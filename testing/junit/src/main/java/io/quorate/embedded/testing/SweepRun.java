@@ -18,13 +18,19 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
 
-/** One run of a sweep: orders the work of the instances, records their steps, and checks that the fault took place. */
+/**
+ * One run of a test with {@link EveryFault}. It runs the work of the application's instances one after the other,
+ * records their <i>steps</i>, such as requests, and checks that the planned fault took place at its step. The
+ * <i>rivals</i> of an instance are those that follow it. They start early if the fault stalls that instance.
+ *
+ * <p>The test's thread calls {@link #add}, then {@link #execute} once, and then reads the results.
+ */
 final class SweepRun {
 
     /** A rival that takes no step for this time probably waits for the instance with the fault. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** The same for a rival that has taken a ticket while the instance with the fault keeps its session. */
+    /** The shorter limit for a rival that is queued for a lock, which the delayed instance may still hold. */
     private static final long QUEUED_SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(200);

@@ -15,7 +15,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
 
-/** An instance of the application in one run of a sweep. Its client's steps count while its work is running. */
+/**
+ * An instance of the application in one run of a test with {@link EveryFault}. It runs the instance's work on its own
+ * thread. Meanwhile, it reports each <i>step</i> of its client, such as a request, to the {@link SweepRun}, which may
+ * answer with a fault. During a <i>stall</i>, the instance sends nothing, and later instances, its rivals, work.
+ *
+ * <p>Thread-safe: steps arrive on the threads of the application and on the client's event loop.
+ */
 final class SweptInstance {
 
     /** Leads from a client and its sessions to the instance whose work is running. */

@@ -31,9 +31,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the requests and blocking calls of a client as steps, and injects the faults that fit a request. */
+/**
+ * Wraps a session for tests with {@link EveryFault}. It reports each request and blocking call as a <i>step</i> to the
+ * {@link SweptInstance} whose work is running, and injects the fault that is planned for that step. Without such an
+ * instance, it only forwards. Thread-safe.
+ */
 final class SweptSession extends ForwardingSession {
 
+    /** Begins the action of each step that takes a ticket in a queue. */
     private static final String ASKING = "asking for";
 
     private final Backend backend;

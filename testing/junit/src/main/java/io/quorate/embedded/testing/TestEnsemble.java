@@ -32,8 +32,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ensemble in memory with faults, for tests that cannot use {@link QuorateExtension}, such as those of a framework
- * that keeps its clients between tests.
+ * An embedded ensemble with {@link Faults}. {@link QuorateExtension} and {@link TestingCluster} build on it. Use it
+ * directly in tests that cannot use the extension, such as those of a framework that keeps its clients between tests.
+ *
+ * <p>Any thread may inject faults. Start and close the ensemble from one thread at a time.
  */
 public final class TestEnsemble implements AutoCloseable {
 
@@ -256,7 +258,10 @@ public final class TestEnsemble implements AutoCloseable {
                 .orElseThrow(() -> new IllegalStateException("no member runs"));
     }
 
-    /** Heals all faults, starts all stopped members, and waits until they serve clients. */
+    /**
+     * Heals all faults, starts all stopped members, and waits until they serve clients. A member that has halted is
+     * killed first, so that it can start again.
+     */
     void healAll() {
         faults.heal();
         if (controls().onLoop(this::allServe)) {
@@ -302,6 +307,7 @@ public final class TestEnsemble implements AutoCloseable {
         }
     }
 
+    /** Polls a condition on the calling thread, and returns whether it held in time. Ignores faults of the clocks. */
     boolean comesAbout(Duration within, BooleanSupplier condition) {
         long limit = ticker.nanos() + within.toNanos();
         while (!condition.getAsBoolean()) {

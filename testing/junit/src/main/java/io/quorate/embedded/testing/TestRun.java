@@ -18,9 +18,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 
 /**
- * The ensemble of one test. Checks for leaks at the end.
+ * Holds the ensemble and the clients of one test. {@link QuorateExtension} calls {@link #end} after the test, and JUnit
+ * calls {@link #close} later, which checks for leaks. Not thread-safe: the test's thread makes all calls.
  *
- * <p>JUnit also closes it, because it creates instances for tests that never begin, such as disabled ones.
+ * <p>A disabled test may get a run for its constructor. JUnit closes that one without {@link #end}.
  */
 final class TestRun implements AutoCloseable, ExtensionContext.Store.CloseableResource {
 

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets the test's thread and the threads of blocking tasks take turns in virtual time. The test's thread gives a task
  * the turn, and gets it back when the task ends or waits. So only one thread runs, and the order repeats.
+ *
+ * <p>Only the thread that has the turn may call the methods or touch the fields, so they need no lock.
  */
 final class Turns {
 
@@ -186,7 +188,10 @@ final class Turns {
             setDaemon(true);
         }
 
-        /** A condition may make a blocking call, and then leads here again. */
+        /**
+         * Returns whether the task's condition holds. A blocking call in the condition leads here again, and gets
+         * false.
+         */
         boolean canContinue() {
             if (checking || (process != null && !process.isRunning())) {
                 return false;

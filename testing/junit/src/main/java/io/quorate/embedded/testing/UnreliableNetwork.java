@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnreliableNetwork implements Network {
 
+    /** The undelivered messages in one direction at which the sender closes the connection. */
     private static final int MAX_WAITING = 1 << 16;
 
     /** One direction between two members. */
@@ -38,6 +39,7 @@ final class UnreliableNetwork implements Network {
         }
     }
 
+    /** The queue and the faults of one direction. A packet waits for those before it, which preserves the order. */
     private final class Way {
         private final ArrayDeque<Packet> packets = new ArrayDeque<>();
         private int cuts;
@@ -157,6 +159,7 @@ final class UnreliableNetwork implements Network {
             connectAll(this);
         }
 
+        /** Queues an event for the member. Drops it if this run of the member or the connection has ended. */
         void arrived(Arrival arrival) {
             if (endpoints.get(member) != this) {
                 return;

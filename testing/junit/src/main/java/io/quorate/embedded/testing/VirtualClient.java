@@ -58,7 +58,11 @@ public final class VirtualClient {
     private final Executor callbacks;
     private @Nullable Quorate quorate;
     private @Nullable ClientSession session;
+
+    /** The time by which {@link #skewClock} has moved this process ahead of the virtual clock. */
     private long skippedNanos;
+
+    /** The virtual time of the earliest run that is planned for a timer. */
     private long nextTimer = Long.MAX_VALUE;
     private boolean runPlanned;
     private boolean paused;
@@ -285,6 +289,7 @@ public final class VirtualClient {
 
     // ---- stepping
 
+    /** Lets the process react after a random delay, unless such a run is planned already. */
     void planRun() {
         clock.checkThread();
         if (!runPlanned && !dead) {
@@ -296,6 +301,10 @@ public final class VirtualClient {
         }
     }
 
+    /**
+     * Runs the due timers, the traffic with the members, and the tasks of the event loops. A blocking call within lets
+     * time pass and can lead here again, so {@link #stepping} keeps the front end from being entered twice.
+     */
     private void run() {
         if (paused || dead) {
             return;

@@ -338,6 +338,7 @@ public final class VirtualEnsemble implements AutoCloseable {
         return running;
     }
 
+    /** Must follow each change of a member's state. Notes a new leader, and lets the clients react. */
     void membersChanged() {
         List<Member> present = new ArrayList<>();
         members.forEach(member -> member.member().ifPresent(present::add));

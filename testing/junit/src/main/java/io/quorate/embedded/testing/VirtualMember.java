@@ -15,7 +15,10 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
-/** A real member in virtual time. It runs whenever it has work. */
+/**
+ * Runs a real {@link Member} in virtual time. Events of the {@link VirtualClock} replace its thread: one for each tick,
+ * and one whenever it has work. The slot keeps its data across restarts. Confined to the clock's threads.
+ */
 final class VirtualMember {
 
     /** The time from an event until the member reacts. */
@@ -32,6 +35,8 @@ final class VirtualMember {
     private final long tickNanos;
     private boolean paused;
     private boolean runPlanned;
+
+    /** Counts the starts, so that the ticks that were planned for an earlier start end. */
     private long incarnations;
     private long servingVersion;
 

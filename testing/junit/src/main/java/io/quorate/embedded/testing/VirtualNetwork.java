@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>No connection begins while one of its directions is closed. An open connection remains until one end closes it,
  * like a TCP connection.
+ *
+ * <p>Confined to the threads of the {@link VirtualClock}. Arrays are indexed by <i>position</i>, a member's id minus 1.
  */
 final class VirtualNetwork {
 
@@ -91,6 +93,9 @@ final class VirtualNetwork {
         });
     }
 
+    /**
+     * Connects two members, unless one has stopped, a direction is closed, or one still has a connection to the other.
+     */
     private void dial(Endpoint from, int other) {
         Endpoint to = endpoints[other];
         if (endpoints[from.position] != from

@@ -39,9 +39,9 @@ import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /**
- * Resets the backend between tests that share an application context. It remembers all entries before the first test,
- * and restores them after each test, on the test's thread and while the application runs. If it cannot, the next test
- * gets a new context.
+ * Resets the backend between tests that share an application context. The test's thread calls {@link #capture} before
+ * each test and {@link #restore} after it, while the application keeps running. If the state cannot be restored, the
+ * next test gets a new context, which is slower but always correct. Not thread-safe.
  *
  * <p>A <i>ticket</i> is the entry of one holder or waiter in the queue of a recipe, such as a lock or an election.
  */
@@ -51,12 +51,15 @@ final class InitialState {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** Ends a wait of {@link #restore} after about one second, and that of {@link #capture} after about five. */
     private static final int MAX_POLLS = 100;
 
     /** The recipes that join again if their ticket is deleted. Only closing them removes them. */
     private static final List<Key> PARTICIPANTS =
             List.of(Candidate.ROOT, Membership.ROOT, ServiceRegistration.ROOT, ScheduledJob.QUEUES, ShardOwner.ROOT);
 
+    /** The recipes whose holders do not join again, so deleting a ticket releases what a test still holds. */
     private static final List<Key> HELD = List.of(
             DistributedLock.ROOT, DistributedReadWriteLock.ROOT, DistributedSemaphore.ROOT, DistributedBarrier.ROOT);
 
@@ -72,7 +75,11 @@ final class InitialState {
         this.client = beans.getBeanProvider(Quorate.class);
     }
 
-    /** Remembers the entries at the first call, once the application's recipes have joined. */
+    /**
+     * Remembers the entries, unless an earlier call has. The application's recipes join their queues in the background,
+     * so this first polls until two reads 50 ms apart count the same tickets. A ticket that it missed would later look
+     * like a recipe that the test has left running.
+     */
     void capture() throws InterruptedException {
         if (initial != null) {
             return;
@@ -91,20 +98,27 @@ final class InitialState {
             }
             initial = now;
         } catch (RuntimeException e) {
+            // The test can still run. Without an initial state, restore() returns false.
             log.info("Cannot read the state of the quorum, so the next test gets a new context: {}", e.toString());
         }
     }
 
-    /** Returns false if only a new application context has the initial state. */
+    /**
+     * Restores the captured state. Returns false if only a new application context has that state.
+     *
+     * <p>Two orders matter. The waiters must be gone before {@link #restoreEntries} deletes tickets. The checks of the
+     * breakers must follow it, because it deletes their overrides.
+     */
     boolean restore() throws InterruptedException {
         Map<Key, Entry> wanted = initial;
         if (wanted == null) {
             return false;
         }
         try {
-            // A running watcher never returns to its defaults.
+            // Deleting a published configuration would not help: a running watcher keeps its last values.
             Assert.state(configurations(read()).equals(configurations(wanted)), "a configuration has changed");
-            // A waiter joins again if its ticket is deleted.
+            // A waiter joins again if its ticket is deleted. The count cannot tell waiters from holders, so several
+            // holders of one semaphore or read lock also lead to a new context.
             awaitUntil(
                     () -> tickets(read(), HELD).values().stream().allMatch(count -> count == 1), "a lock has waiters");
             resetBreakers();
@@ -121,12 +135,16 @@ final class InitialState {
             awaitUntil(resetResilience4j, "a circuit breaker of Resilience4j is in a forced state");
             return true;
         } catch (RuntimeException e) {
+            // A failed check or an unreachable backend must not fail the test that has just ended.
             log.info("The next test gets a new context: {}", e.getMessage());
             return false;
         }
     }
 
-    /** This skips a breaker with an override, which closes when its entry is deleted. */
+    /**
+     * Closes the breakers and clears their counts. A breaker with an override ignores the transition, and closes when
+     * {@link #restoreEntries} deletes the override.
+     */
     private void resetBreakers() {
         breakers().stream()
                 .filter(breaker -> !isFresh(breaker.view()))
@@ -143,7 +161,10 @@ final class InitialState {
                 && view.window().calls() == 0;
     }
 
-    /** Removes histories and pauses. An older entry would let due times run again. */
+    /**
+     * Deletes the entry of each job that is paused or has run. The job creates it again without a history. The entry
+     * also records which due times have run, so writing the captured value back would repeat those runs.
+     */
     private void resetJobs() throws InterruptedException {
         try (var jobs = ScheduledJob.watchAll(client.getObject())) {
             for (Map.Entry<String, JobSnapshot> job : jobs.await(TIMEOUT).entrySet()) {
@@ -154,7 +175,12 @@ final class InitialState {
         }
     }
 
-    /** Returns whether there was nothing to change. Children come before their parents. */
+    /**
+     * Makes one pass: deletes the data and the {@link #HELD} tickets that are new, children before their parents, and
+     * writes captured values back. The application may write meanwhile, so the caller repeats the pass.
+     *
+     * <p>Returns true if the pass needed no write, and deleted only permits of semaphores or entries without a value.
+     */
     private boolean restoreEntries(Map<Key, Entry> wanted) throws InterruptedException {
         NavigableMap<Key, Entry> now = read();
         boolean changed = false;
@@ -181,16 +207,22 @@ final class InitialState {
         return !changed;
     }
 
+    /** Returns false if the backend refuses the change. Other failures propagate. */
     private boolean commit(Commit.Builder change) throws InterruptedException {
         try {
             client.getObject().commit(change.build());
             return true;
         } catch (CommitFailedException e) {
-            // The entry is gone already, or it is the parent of one that stays.
+            // The application has created or deleted the entry since the read, or the entry has a child that stays.
             return false;
         }
     }
 
+    /**
+     * Returns whether the reset may delete or overwrite an entry. It leaves out the entries of sessions and the queues
+     * of participants, which running recipes own, and jobs and configurations, which {@link #restore} treats
+     * separately. It also leaves out {@link Generation#KEY}, because a change of that entry ends every session.
+     */
     private static boolean isData(Entry entry) {
         return !entry.key().isRoot()
                 && !entry.isSessionOwned()

@@ -24,12 +24,16 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.util.Assert;
 
 /**
- * Decides whether a test runs on PostgreSQL. Quorate connects only to a database that the test names itself, or in
- * which the test's transactions run.
+ * Decides whether a test runs on PostgreSQL or on a quorum in memory, while Spring creates the test's context.
+ *
+ * <p>A test must never reach the database of production. So Quorate connects only to a database that the test names in
+ * its own {@code quorate.uri}, or in which the test's transactions run. In doubt, the startup fails.
  */
 final class PostgresOfTest {
 
     private static final Pattern POSTGRES_URI = Pattern.compile("(?i)postgres(ql)?:");
+
+    /** Matches a JDBC URL whose host is not the loopback interface. Group 1 is the host. */
     private static final Pattern REMOTE_URL =
             Pattern.compile(":postgresql://(?!(?:localhost|127(?:\\.\\d+){3}|\\[::1])[:/])([^:/,]+)");
 
@@ -48,6 +52,7 @@ final class PostgresOfTest {
         if (!(choose() instanceof PostgresBackend postgres)) {
             return null;
         }
+        // Getting this bean runs Flyway and Liquibase, which may create Quorate's tables.
         context.getBean(BackendOfContext.AfterMigrations.class);
         for (String name : context.getBeanNamesForType(DataSource.class)) {
             // The namespace is deleted before the pools close.
@@ -56,6 +61,7 @@ final class PostgresOfTest {
         return new TestStore(postgres, postgres::open, "test-" + UUID.randomUUID());
     }
 
+    /** Returns the backend that the test's settings lead to, or null for the quorum in memory. */
     private @Nullable Backend choose() {
         Setting uri = Setting.of(context.getEnvironment(), "quorate.uri");
         if (uri.isOfTest()) {
@@ -101,7 +107,10 @@ final class PostgresOfTest {
         return null;
     }
 
-    /** Contacts nothing. A container may have replaced the URL, so this also checks the data source. */
+    /**
+     * Fails, without connecting, if a file or a variable points the data source at another host. A test container may
+     * have replaced that URL, so the host counts only if the data source really has it.
+     */
     private void refuseRemoteDatabase(DataSource own) {
         Setting url = Setting.of(context.getEnvironment(), "spring.datasource.url");
         Matcher remote = REMOTE_URL.matcher(url.value());

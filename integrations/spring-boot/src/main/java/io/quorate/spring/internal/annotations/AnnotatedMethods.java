@@ -57,7 +57,7 @@ public final class AnnotatedMethods implements SmartInstantiationAwareBeanPostPr
     private final LeasedCalls calls;
     private final Map<String, JobMethod> jobs = new ConcurrentHashMap<>();
 
-    /** Adds the job of each method with placeholders, unless it exists or is disabled. */
+    /** By bean name and method, the action that adds a job with placeholders again after properties have changed. */
     private final Map<List<?>, Runnable> changeableJobs = new ConcurrentHashMap<>();
 
     private final Map<String, LeaderOnlyWork> leaderOnly = new ConcurrentHashMap<>();
@@ -160,7 +160,10 @@ public final class AnnotatedMethods implements SmartInstantiationAwareBeanPostPr
         return factory.getProxyClass(type.getClassLoader());
     }
 
-    /** An early proxy would not be enough: Spring would give the bean itself to schedulers and message listeners. */
+    /**
+     * Refuses an annotated bean in a circular reference. An early proxy would not be enough: Spring would give the bean
+     * itself to schedulers and message listeners, whose calls would then skip the guards.
+     */
     @Override
     public Object getEarlyBeanReference(Object bean, String beanName) {
         for (Method method : of(ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean)))) {

@@ -71,7 +71,9 @@ final class ClassFiles {
         return found;
     }
 
-    /** Returns the class names that occur as strings in the code of Quorate's starters. */
+    /**
+     * Returns the class names in the string constants of Quorate's starters, which detect optional libraries by name.
+     */
     Set<String> classNamesInStarters() {
         Set<String> names = new TreeSet<>();
         MethodVisitor constants = new MethodVisitor(SpringAsmInfo.ASM_VERSION) {

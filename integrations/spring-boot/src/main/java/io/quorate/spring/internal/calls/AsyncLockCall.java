@@ -36,6 +36,8 @@ final class AsyncLockCall {
     private final MethodInvocation invocation;
     private final Executor callerContext;
     private final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+
+    /** Distinguishes a timeout of the wait for the lock from one that the method itself has thrown. */
     private volatile boolean hasBegun;
 
     AsyncLockCall(Quorate quorate, String name, AsyncCall call, MethodInvocation invocation, Executor callerContext) {
@@ -96,6 +98,7 @@ final class AsyncLockCall {
         return AsyncMethod.proceed(call, invocation, callerContext, new AsyncWork(lease, key));
     }
 
+    /** Cancels a step when the call ends, for example because the caller has cancelled it. */
     private <T extends @Nullable Object> CompletableFuture<T> endingWithCall(CompletableFuture<T> step) {
         result.whenComplete((value, failure) -> step.cancel(false));
         return step;

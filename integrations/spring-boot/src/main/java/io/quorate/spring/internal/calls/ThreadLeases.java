@@ -116,7 +116,7 @@ public final class ThreadLeases implements CurrentLease {
                 .toList();
     }
 
-    /** The use of a lease by one call. */
+    /** The use of a lease by one call. Only its thread may use it, except for {@link #end}. */
     public final class Hold implements LoadHistory {
         private final Thread thread = Thread.currentThread();
         private final Lease lease;
@@ -137,6 +137,10 @@ public final class ThreadLeases implements CurrentLease {
             return lease;
         }
 
+        /**
+         * Returns a test of whether a loaded JPA object is older than this lease. If an outer call has the same lease,
+         * its record decides. Otherwise all loaded objects are older, and the test records each of them.
+         */
         @Override
         public Predicate<Object> readBeforeLock() {
             Set<Object> known = Collections.newSetFromMap(new IdentityHashMap<>());

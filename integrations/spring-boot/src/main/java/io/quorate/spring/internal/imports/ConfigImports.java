@@ -189,6 +189,7 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
         ImportCodec.differences(before, levels).forEach(logger -> LogLevels.set(beans, logger, levels.get(logger)));
     }
 
+    /** Does nothing. The interface only makes Spring create this bean before the others. */
     @Override
     public void initialize(ListableBeanFactory factory) {}
 

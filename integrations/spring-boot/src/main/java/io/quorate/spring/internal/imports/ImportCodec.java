@@ -204,6 +204,7 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
         return keys;
     }
 
+    /** Adds the changed keys whose old value some reader keeps until a restart. */
     private void addKeptKeys(Set<String> changed, Imported values, ImportTrial trial, Set<String> keys) {
         Set<String> kept = trial.readBy(reader -> !reader.followsChanges());
         values.keys().forEach((property, key) -> {

@@ -55,7 +55,7 @@ final class ImportDocument {
     private void measure(String document) {
         LoaderOptions options = new LoaderOptions();
         options.setMaxAliasesForCollections(MAX_NODES);
-        // The events need no memory, but the nodes do.
+        // Count the parser's events first, which needs no memory, and only then build nodes. A node has at most two.
         int events = 0;
         for (Event event : new Yaml(options).parse(new StringReader(document))) {
             require(event.is(Event.ID.StreamEnd) || ++events <= 2 * MAX_NODES, "has too many keys");

@@ -92,7 +92,10 @@ final class ImportLoader implements ConfigDataLocationResolver<ImportLoader.Step
                 .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith(prefix)));
     }
 
-    /** One of the two steps of an import. Spring Boot loads equal resources only once. */
+    /**
+     * One of the two steps of an import. The environment {@code known} is null in the first. Spring Boot loads equal
+     * resources only once, so the steps must not be equal.
+     */
     static final class Step extends ConfigDataResource {
 
         private final ImportMarker marker;
@@ -135,6 +138,7 @@ final class ImportLoader implements ConfigDataLocationResolver<ImportLoader.Step
             }
         }
 
+        /** Runs just before Spring Boot sets up logging, so that imported log levels apply. */
         @Override
         public int getOrder() {
             return LoggingApplicationListener.DEFAULT_ORDER - 1;

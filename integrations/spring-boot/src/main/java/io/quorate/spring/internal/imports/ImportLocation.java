@@ -16,7 +16,12 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
 
-/** One element of {@code spring.config.import}, such as {@code quorate:prices?prefix=shop}. */
+/**
+ * Parses one element of {@code spring.config.import}, such as {@code quorate:prices?prefix=shop}. Immutable.
+ *
+ * <p>One of two options limits what a publisher can set: {@code prefix} is put before each key, and {@code allow}
+ * admits the keys below a name as they are. The constructor throws {@link StartException} for a malformed location.
+ */
 final class ImportLocation {
 
     static final String SCHEME = RecordingSource.IMPORT;

@@ -41,6 +41,8 @@ final class ImportMarker extends AbstractMap<String, Object> {
     private final Map<String, Object> values = new LinkedHashMap<>();
     private final Lookups lookups = new Lookups();
     private final Lookups inConditions = new Lookups();
+
+    /** Set by {@link #handOver}, which ends the recording. Until then, only the starting thread changes this object. */
     private volatile boolean hasBeans;
     private volatile Set<ConfigurationPropertyName> used = Set.of();
     private @Nullable EarlyRead read;
@@ -120,7 +122,7 @@ final class ImportMarker extends AbstractMap<String, Object> {
         return lookups.names();
     }
 
-    /** Returns whether code that runs only once, such as a condition, has read a property. */
+    /** Returns whether code that runs only once has read a property. Log levels do not count: changes do reach them. */
     boolean wasUsed(ConfigurationPropertyName property) {
         return used.contains(property) && !LOG_LEVELS.isAncestorOf(property);
     }

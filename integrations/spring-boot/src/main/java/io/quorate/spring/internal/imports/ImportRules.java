@@ -38,7 +38,10 @@ record ImportRules(
     /** A dollar sign that does not begin a whole placeholder with a fixed name. */
     private static final Pattern LOOSE_DOLLAR = Pattern.compile("\\$(?!\\{[^${}\\\\]*+})");
 
-    /** A revision that has passed the rules, but no trial. */
+    /**
+     * A revision that has passed the rules, but that the beans have not tried. {@code ignored} has the reason for each
+     * dropped key. {@code isWhole} says that no key was dropped, and that no section is for another profile.
+     */
     record Candidate(Imported imported, Map<String, String> ignored, boolean isWhole) {}
 
     /**
@@ -132,6 +135,7 @@ record ImportRules(
     /** Lets Spring's resolver try values, and stops it when it has read too much. It has no limits of its own. */
     private static final class Metered extends PropertySource<ConfigurableEnvironment> {
 
+        /** Limits the lookups for one value. The cost, in characters plus a fee for each lookup, covers all values. */
         private static final int MAX_LOOKUPS = 1_000;
         private static final int COST_OF_LOOKUP = 50;
 

@@ -38,6 +38,7 @@ final class ImportValues {
     /** The most characters in all values. */
     static final int MAX_TOTAL = 1_000_000;
 
+    /** Limits the sum of the levels of all keys. The key {@code a.b.c} has three. */
     private static final int MAX_LEVELS = 10_000;
     private static final int MAX_KEY = 1_024;
     private static final ConfigurationPropertyName ACTIVATE = canonical("spring.config.activate");

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the backend for its health, at most every {@value #KEPT_SECONDS} seconds. Spring Boot 3 and 4 have different
- * types for the answer, so each has its own indicator.
+ * Asks the backend for its health, and keeps the answer for {@value #KEPT_SECONDS} seconds. The health indicators for
+ * Spring Boot 3 and 4 convert the report to their own types. Thread-safe, but concurrent callers may each ask.
  */
 final class CachedHealth {
 

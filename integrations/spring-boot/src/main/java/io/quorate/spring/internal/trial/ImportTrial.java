@@ -38,6 +38,7 @@ public final class ImportTrial {
 
     private final Set<String> ofOthers = new HashSet<>();
 
+    /** What the place that is being tried has read from this import, and all names that it has looked up. */
     private final Set<String> lastReads = new HashSet<>();
     private Lookups lastLookups = new Lookups();
 
@@ -73,6 +74,7 @@ public final class ImportTrial {
     private void record(PropertyUse use, List<String> found, boolean isReliable) {
         reads.put(use, Set.copyOf(lastReads));
         lastLookups.names().forEach(wanted::add);
+        // A place that does not know its properties reports the empty name, which stands for all that it has used.
         if (secrets.remove(ConfigurationPropertyName.EMPTY)) {
             secrets.addAll(canonical(lastLookups.names()));
         }

@@ -61,7 +61,7 @@ import org.springframework.validation.annotation.Validated;
  */
 public final class PropertyUses {
 
-    /** An application may build strings from its requests. */
+    /** Bounds the strings that {@link #addResolved} keeps, because an application may build them from its requests. */
     private static final int MAX_TEXTS = 5_000;
 
     private static final TypeDescriptor TEXT = TypeDescriptor.valueOf(String.class);
