@@ -22,11 +22,11 @@ import org.postgresql.ds.common.BaseDataSource;
 import org.slf4j.Logger;
 
 /**
- * Gets the connections of a backend, and passes them between its users while the data source has none.
+ * Gets the JDBC connections of a backend from its data source. If the pool is exhausted, it moves the connections that
+ * the backend already has to the most urgent user, so that sessions survive. Thread-safe: one lock guards the state.
  *
- * <p>Each request asks the data source on a thread of its own, because a pool, its validation or a login may block
- * without a limit. If that takes long or fails, {@link Notifications} (the listener) gives up its connection, the
- * <em>spare</em>. Thread-safe.
+ * <p>Each request asks the data source on a thread of its own, a <i>borrower</i>, because a pool or a login may block
+ * without a limit. If that takes long or fails, {@link Notifications} gives up its connection, the <i>spare</i>.
  */
 final class Connections {
 
@@ -154,6 +154,7 @@ final class Connections {
                 request.wantsSpare = request.use != Use.BACKGROUND
                         && (request.failure != null || nanos > request.use.patience.toNanos());
                 if (request.failure != null) {
+                    // The data source has failed. Wait briefly if the spare can come, and otherwise give up.
                     limitNanos = request.wantsSpare && hasSpare ? Math.min(limitNanos, nanos + HAND_OVER.toNanos()) : 0;
                 }
                 if (nanos >= limitNanos) {

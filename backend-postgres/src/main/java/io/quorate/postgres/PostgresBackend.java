@@ -135,6 +135,7 @@ public final class PostgresBackend implements Backend {
 
     @Override
     public void close() {
+        // The sessions close first, because they need connections to end on the server.
         exchanges.close();
         notifications.close();
         operator.close();

@@ -214,6 +214,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         }
     }
 
+    // With an obstacle, the error that has refused the exchange, the call only renews the session.
     private Optional<ReplyRow> call(Exchange exchange, @Nullable String obstacle) throws SQLException {
         boolean isReconnecting = hasFailed;
         BorrowedConnection connected = connected();

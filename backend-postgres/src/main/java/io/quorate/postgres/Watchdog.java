@@ -46,6 +46,7 @@ final class Watchdog {
     }
 
     <T> T within(Duration limit, Call<T> call) throws SQLException {
+        // One tick makes up for rounding down, and one for the first tick, which may come at once.
         ticksLeft.set(limit.toMillis() / TICK_MILLIS + 2);
         try {
             return call.run();

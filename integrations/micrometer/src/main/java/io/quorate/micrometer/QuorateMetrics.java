@@ -74,8 +74,6 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
     private final Families<BreakerMeters> breakers = new Families<>(this::breakerMeters);
     private final Map<Operation, Map<Result, Timer>> operations = new ConcurrentHashMap<>();
     private final Set<SessionId> connected = ConcurrentHashMap.newKeySet();
-
-    /** Guards {@link #early}, the events that wait for the first registry, and the change of {@link #bound}. */
     private final ReentrantLock lock = new ReentrantLock();
     private final List<Event> early = new ArrayList<>();
     private volatile boolean bound;

@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.slf4j.Logger;
 
-/** Changes the backend on behalf of an operator. Each change is logged with its reason. */
+/**
+ * Performs an operator's <i>order</i>, the fields of one request from the inspector's page, and logs it with its
+ * reason. {@link Site} has checked the token before. Request threads call it concurrently.
+ */
 final class Actions {
 
     private static final Logger log = EscapingLogger.of(Actions.class);

@@ -12,7 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer of the backend that all pages share for a while, because it cannot be watched. Thread-safe.
+ * Caches the result of a backend query that cannot be watched, for all pages. A caller that finds it too old starts one
+ * new query, and gets the old result meanwhile. Thread-safe: the monitor guards {@code latest} and {@code asked}.
  *
  * @param <T> the answer
  */

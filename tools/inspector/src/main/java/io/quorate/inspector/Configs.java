@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Configurations, with the instances that run them. Any caller may ask for them, so they have no values. */
+/** The inspector's section for configurations and their instances. It needs no token, so it shows no values. */
 final class Configs extends Section<Status> {
 
     private final StateCache stateCache;

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Answers the questions of the page, with the rows that it shows and no others. */
+/** Builds the JSON answer to each poll of the inspector's page from the {@link StateCache}. Thread-safe. */
 final class PageQueries {
 
     private final Map<String, Section<?>> sections;

@@ -8,13 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A section of the page: the things of one kind, and what the page shows of them.
+ * Turns the recipes of one kind, or the members or sessions, into a table of the inspector's page. The keys that a
+ * subclass puts into the maps are JSON fields that the page's scripts read. Request threads call it concurrently.
  *
  * @param <T> the state of one thing
  */
 abstract class Section<T> {
 
-    /** The most things of one kind in the details of another. */
+    /** The most rows in one table or list of an answer. */
     static final int MOST = 200;
 
     private final List<OnDemandWatch<?>> sources;

@@ -27,7 +27,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** The sections of the page. */
+/**
+ * Defines the tables of the inspector's page, one {@link Section} for each kind. They keep no state, and read the
+ * {@link StateCache} on request threads. The page's scripts read the map keys as JSON fields, so rename both together.
+ */
 final class Sections {
 
     private Sections() {}
@@ -95,7 +98,7 @@ final class Sections {
     /** Scheduled jobs, and the instances that take turns in running them. */
     private static final class Jobs extends Section<Jobs.Job> {
 
-        /** How late a run may begin. */
+        /** The time after its due time from which a run that has not begun is shown as a problem. */
         private static final Duration LATE = Duration.ofSeconds(10);
 
         private final StateCache stateCache;

@@ -22,8 +22,8 @@ import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits one transaction. This takes one round trip if everything it needs is known, two if revisions must be looked
- * up, and three if parents are missing.
+ * Turns a {@link Commit} into one transaction of ZooKeeper. This takes one round trip, or more if revisions or missing
+ * parents must be looked up. {@link SlottedWrite} sends it, and repeats it safely. Runs on the event loop.
  */
 public final class CommitOperation extends SlottedWrite {
 
@@ -168,6 +168,7 @@ public final class CommitOperation extends SlottedWrite {
     @Override
     void refused(CommitPlan.Step step, Code code) {
         switch (step.purpose()) {
+            // An earlier write is sent again, or a key was created since the look-up. Neither fails the commit.
             case AHEAD -> send();
             case STRIPE -> {
                 context.stripes().forget(step.index());

@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EnqueueOperation extends SlottedWrite {
 
+    /** The time between two attempts to join a queue whose counter is at its end. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     /** One of the queues, and the ticket there once it is known. */
@@ -358,6 +359,7 @@ public final class EnqueueOperation extends SlottedWrite {
     /** Keeps the reason of a refusal. It matters only if the queue is still missing afterwards. */
     private void containerCreated(Key queue, String level, Code code, List<OpResult> results) {
         Code outcome = Replies.outcome(code, results);
+        // The request creates the level at index 0, and counts that creation in a stripe at index 1.
         boolean isOfStripe = Replies.firstFailure(results) == 1;
         if (isOfStripe && outcome == Code.NONODE) {
             parentFailure = missingLayout();

@@ -19,17 +19,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Translates the revisions that one commit expects into versions that ZooKeeper can check. A version starts again when
- * a node is created again, so the commit also checks each key's stripe, a shared node that counts creations.
+ * a node is created again, so the commit also checks each key's stripe, a shared node that counts creations. For each
+ * attempt, call {@link #begin}, {@link #require}, {@link #known} and {@link #addChecks} in order, on the event loop.
  *
  * <p>Unknown revisions are looked up together with the stripes of their keys, in one atomic read. If a key has a later
  * revision, the expectation can never be met again. The commit is then sent with a check that fails, so that the server
  * names the first failed check. If the key has an earlier revision or does not exist, the server may lag behind, so the
- * look-up is repeated behind a barrier.
+ * look-up is repeated behind a barrier: a write that a quorum must confirm first.
  *
  * <p>The stripes count only creations by adapters with the same namespace. The commit therefore also writes the
- * expected revisions to slot 0. An embedded ensemble, whose own clients know no stripes, compares them with the nodes.
- * A ZooKeeper server only stores them. On both, the write fails after a recursive deletion of the adapter's nodes,
- * which lets the stripes count from the start.
+ * expected revisions to slot 0, the session's own node. An embedded ensemble, whose clients know no stripes, compares
+ * them with the nodes. A ZooKeeper server only stores them. On either server, the write fails after a recursive
+ * deletion of the adapter's nodes, which lets the stripes count from the start.
  */
 final class ExpectedRevisions {
 

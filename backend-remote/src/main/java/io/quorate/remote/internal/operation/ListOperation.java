@@ -33,6 +33,7 @@ public final class ListOperation extends ReadOperation<Listing> {
     private final String path;
     private final Listing.Content content;
     private boolean exists;
+    // Rises with each attempt, so that the replies to an earlier one are ignored.
     private int generation;
 
     public ListOperation(SessionContext context, Key parent, Listing.Content content, Read mode) {

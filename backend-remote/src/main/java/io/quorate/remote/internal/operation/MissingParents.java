@@ -14,7 +14,7 @@ import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the parents that one commit has to create.
+ * Finds the parents that one commit has to create, because ZooKeeper does not create them. Confined to the event loop.
  *
  * <p>A commit is first sent as if all parents existed. If ZooKeeper refuses it, the ancestors of all new keys are
  * looked up, and the missing ones become part of the transaction.

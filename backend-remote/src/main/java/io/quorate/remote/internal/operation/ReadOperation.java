@@ -36,7 +36,7 @@ public abstract class ReadOperation<T> extends PendingOperation {
         return result;
     }
 
-    /** Sends the requests. */
+    /** Sends the requests. Check {@link #counts} at the reply, and notify the dispatcher before settling the result. */
     abstract void request();
 
     /** Sends the requests that belong ahead of the barrier. Returns whether there were any. */

@@ -32,6 +32,7 @@ abstract class SlottedWrite extends PendingOperation {
     final SessionContext context;
     private SlotPool.@Nullable Slot slot;
     private boolean inFlight;
+    // Whether an earlier attempt, whose reply was lost, may have taken effect.
     private boolean uncertain;
     private boolean sent;
     private boolean restored;
@@ -152,6 +153,7 @@ abstract class SlottedWrite extends PendingOperation {
     }
 
     private void transmit(CommitPlan plan) {
+        // Waiting deletions of tickets travel along, but only up to half of the size limit.
         removals = context.removals().take(context.maxRequestBytes() / 2 - plan.bytes());
         for (int i = 0; i < removals.size(); i++) {
             plan.removal(i, removals.get(i).path());

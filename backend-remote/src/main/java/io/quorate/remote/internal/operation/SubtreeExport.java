@@ -61,6 +61,7 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
     /** The nodes with an event since they were last read. */
     private final Set<String> changed = new LinkedHashSet<>();
 
+    // The nodes that have recently changed while they were read. Each request reads them along.
     private final Set<String> busy = new LinkedHashSet<>();
     private final Map<String, Optional<Item>> corrections = new HashMap<>();
 
@@ -181,7 +182,7 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
     // The corrections.
 
     /**
-     * Reads changed nodes.
+     * Reads the changed nodes again, until all nodes are consistent.
      *
      * @param isAtReply whether no event has arrived since the last reply. Otherwise a part of a commit may have
      */

@@ -59,6 +59,7 @@ public final class IncarnationStripes {
     }
 
     public static int stripeOf(String path) {
+        // The top 6 bits select one of 64 stripes. All clients of a namespace must use the same function.
         int hash = path.hashCode() * 0x9E3779B9;
         return hash >>> 26;
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
-/** Maps the keys of a session to paths of ZooKeeper's nodes, and nodes to entries. */
+/** Maps a session's keys to the paths of ZooKeeper's nodes, by prefixing the namespaces, and back. Immutable. */
 public final class PathMapping {
 
     /** The value of the high byte of {@code ephemeralOwner} by which ZooKeeper marks nodes with a time to live. */

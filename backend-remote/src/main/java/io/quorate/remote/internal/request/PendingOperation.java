@@ -79,6 +79,7 @@ public abstract class PendingOperation {
         return Optional.empty();
     }
 
+    /** Asks the dispatcher to call {@link #send()} again once another operation is decisive or done. Does not block. */
     public final void await(PendingOperation other) {
         other.waiting.add(this);
     }

@@ -50,6 +50,7 @@ public final class Renewal {
 
     private static final byte[] NO_DATA = new byte[0];
 
+    // A due renewal is skipped while this many writes await their replies. Barriers ignore the limit.
     private static final int MAX_IN_FLIGHT = 2;
 
     private final Layout layout;

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.OpResult;
 
-/** Interprets ZooKeeper's results and error codes. */
+/** Interprets the results of ZooKeeper's multi requests, and turns its error codes into Quorate's exceptions. */
 public final class Replies {
 
     /** {@link Code#get} returns null for an unknown number in some versions, and throws in others. */

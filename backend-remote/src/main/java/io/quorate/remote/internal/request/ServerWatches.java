@@ -110,6 +110,7 @@ public final class ServerWatches {
     private final Requests requests;
     private final Map<String, Node> nodes = new HashMap<>();
     private final Set<String> removing = new LinkedHashSet<>();
+    // The targets that still owe their listener a batch of changes, with the replies that wait for it.
     private final Map<Target, List<Held>> unsettled = new LinkedHashMap<>();
 
     /** The unsettled targets that have delivered their first batch and may have to deliver another one. */

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The Curator client of one session, with its only ZooKeeper handle.
+ * The Curator client of one session, with its only ZooKeeper handle. The session's event loop calls it, so all that
+ * blocks, such as closing, runs on a new thread.
  *
  * <p>Curator manages the connection, the ensemble and the authentication. After an expiry it would also replace the
  * handle, and with it the session. The factory in its builder therefore creates one handle and refuses a second one.

@@ -32,6 +32,7 @@ final class LostSessionCheck {
     private final LongSupplier newestSeen;
     private final Consumer<String> whenLost;
     private @Nullable Subscription timer;
+    // Rises with each stop, so that answers from an earlier loss of the connection are ignored.
     private int suspension;
     private boolean isLeaderKnown;
     private long leaderSince;

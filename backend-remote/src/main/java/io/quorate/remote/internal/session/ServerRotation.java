@@ -38,9 +38,9 @@ final class ServerRotation implements HostProvider {
     }
 
     /**
-     * The client only divides the session timeout by this number, and waits that long for a server. With three servers,
-     * a frozen one would outlast the proof of any session timeout. The first connection needs a write, which may be
-     * slow. A server gets up to half of the connection timeout for it, so that time remains for the next server.
+     * Returns an inflated number of servers. ZooKeeper's client uses it only to divide the session timeout, and waits
+     * that long for each server. A third of the timeout, spent on a frozen server, would cost the session its leases.
+     * The first connection needs a write, which may be slow, so it gets up to half of the connection timeout.
      */
     @Override
     public int size() {
@@ -62,7 +62,7 @@ final class ServerRotation implements HostProvider {
         delegate.onConnected();
     }
 
-    /** The client closes its socket if this returns true. */
+    /** The client closes its socket if this returns true. {@link #leave} relies on that, and keeps the list. */
     @Override
     public boolean updateServerList(Collection<InetSocketAddress> changed, InetSocketAddress connected) {
         if (leaving) {

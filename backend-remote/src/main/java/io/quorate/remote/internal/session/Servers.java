@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.apache.curator.utils.ThreadUtils;
 import org.apache.zookeeper.client.ZKClientConfig;
 
-/** Asks the servers of a backend for their status, and the name service for their addresses, on threads of its own. */
+/** Asks a backend's servers for their status, and resolves their names, on a pool of its own. Thread-safe. */
 public final class Servers implements AutoCloseable {
 
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);

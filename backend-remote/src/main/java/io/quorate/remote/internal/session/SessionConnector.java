@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Opens one session, and afterwards reports the changes of its connection to it.
+ * Opens one session, and afterwards reports the changes of its connection to it. Any thread may call the public
+ * methods. All other code runs on the session's event loop, which this class creates.
  *
  * <p>Opening has two steps, each with its own timeout and error: the connection, and the {@link Preparation}.
  */

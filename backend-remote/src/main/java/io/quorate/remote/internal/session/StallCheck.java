@@ -85,6 +85,7 @@ final class StallCheck {
         }
     }
 
+    /** Each probe adds a timeout to {@link #nextProbeAt}. Starting this far back allows {@link #BURST} in a row. */
     private long earliestCredit() {
         return context.ticker().nanos() - (BURST - 1) * timeoutNanos;
     }

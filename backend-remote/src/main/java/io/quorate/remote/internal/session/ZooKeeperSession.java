@@ -292,6 +292,7 @@ final class ZooKeeperSession implements Session {
         }
         lostCheck.stop();
         context.dispatcher().connected();
+        // The renewal must be the first request, so that no read on the new server returns an older state.
         context.renewal().reconnected();
         context.watches().reconnected();
         context.stripes().forgetAll();

@@ -18,8 +18,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches an entry or a subtree. Remembers the state of each entry that the user's listener knows, and delivers the
- * differences.
+ * Watches an entry or a subtree. After each event, a {@link SubtreeReader} reads a consistent state, and this class
+ * delivers its differences from the state that the user's listener knows. Confined to the event loop.
  */
 final class EntriesWatch extends ServedWatch implements SubtreeReader.Listener {
 
@@ -43,6 +43,7 @@ final class EntriesWatch extends ServedWatch implements SubtreeReader.Listener {
     private final SubtreeReader subtree;
     private final boolean deep;
     private final Map<String, Revisions> known = new HashMap<>();
+    // The revision of the oldest event without a batch. The results of later commits wait for that batch.
     private long oldestDue = Long.MAX_VALUE;
     private long knownBytes;
 

@@ -17,7 +17,10 @@ import org.slf4j.Logger;
 
 /**
  * A user's watch. It is an operation that stays open until the user closes the watch. After each reconnection it loads
- * the whole state again, because ZooKeeper does not replay missed events.
+ * the whole state again, because ZooKeeper does not replay missed events. The next batch then reports a <i>gap</i>.
+ *
+ * <p>A subclass calls {@link #deliver} and then {@link #settled}, which releases the replies that wait for the batch.
+ * Confined to the event loop, except for {@link #close}.
  */
 public abstract class ServedWatch extends PendingOperation implements ServerWatches.Target, Watch {
 

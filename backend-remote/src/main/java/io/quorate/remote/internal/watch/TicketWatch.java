@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TicketWatch extends ServedWatch {
 
+    // The revision of the ticket that the listener knows; 0 if it knows none.
     private long known;
     private int generation;
     private boolean reading;

@@ -14,10 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
-/**
- * Implements Spring Cloud's registry with one {@link ServiceRegistration} for each instance. Registering does not wait
- * for the backend. Deregistering blocks for the drain time, in which callers stop sending requests. Thread-safe.
- */
+/** Keeps instances registered. Registering does not wait for the backend; deregistering waits for the drain time. */
 final class QuorateServiceRegistry implements ServiceRegistry<Registration> {
 
     private static final String UP = "UP";

@@ -27,7 +27,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The sequential specification of a {@link VersionedStore}. */
+/**
+ * Specifies a {@link VersionedStore} for the linearizability checker. Each step returns the states that can follow an
+ * operation with the observed output, or none if that output is impossible. The helpers return null for impossible.
+ *
+ * <p>A commit of unknown outcome has a {@link Revision} that is only a range, until a later output <i>pins</i> it.
+ */
 final class StoreModel implements Model<StoreState, Input, Output> {
 
     private final boolean partitioned;

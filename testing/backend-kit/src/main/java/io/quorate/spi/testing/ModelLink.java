@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's connection of one session: it opens the session, renews it, notices silence, and comes back after a
- * loss.
+ * Keeps one session of the in-memory model backend connected: it opens the session, renews it, notices silence, and
+ * reconnects. Each confirmed renewal <i>proves</i> that the session lives until a deadline. Confined to one thread.
  *
  * <p>Messages are passed to the event loop, so a client that pauses handles them late.
  */
@@ -181,6 +181,7 @@ final class ModelLink {
 
         long length = timeout.toNanos();
         long margin = Math.max(MIN_MARGIN.toNanos(), length / 50);
+        // The formula of Session.provenUntilNanos(): the timeout, less 0.2 % for clock drift and a margin.
         long until = sentNanos + length - length / 500 - margin;
         provenUntilNanos = Math.max(provenUntilNanos, until);
     }

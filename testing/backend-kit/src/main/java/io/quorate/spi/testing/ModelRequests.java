@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Implements each operation of a session in the model service. Keys are relative to the session's namespace. */
+/**
+ * Executes a session's operations in the in-memory {@link ModelService}. A write changes a draft of the state, and
+ * publishes it only if no step throws, which makes it atomic. Keys are relative to the session's namespace.
+ */
 final class ModelRequests {
 
     private final ModelService service;

@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Base of the simulations that run recipes on the model: clients in virtual time, faults of their sessions, an operator
- * who deletes entries, the end of all faults, and a check of the invariants after every event.
+ * Runs recipes on the in-memory model backend, in virtual time on the test's thread. A test opens clients, injects
+ * faults, checks invariants with {@link #watch}, and ends with {@link #heal} and {@link #closeAll}.
  */
 @ForAuthors
 public final class ModelSimulation {

@@ -13,7 +13,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The client's end of a watch: keeps the view of its listener, and computes the batches that update it. */
+/** A watch of the model backend. It keeps what its listener has seen, to compute the batch after a reconnect. */
 final class ModelWatch implements Watch {
 
     private final ModelSession session;

@@ -58,11 +58,7 @@ public final class VirtualClient {
     private final Executor callbacks;
     private @Nullable Quorate quorate;
     private @Nullable ClientSession session;
-
-    /** The time by which {@link #skewClock} has moved this process ahead of the virtual clock. */
     private long skippedNanos;
-
-    /** The virtual time of the earliest run that is planned for a timer. */
     private long nextTimer = Long.MAX_VALUE;
     private boolean runPlanned;
     private boolean paused;

@@ -23,7 +23,7 @@ public final class VirtualClock implements InstantSource {
 
     private static final Instant BEGINNING = Instant.parse("2030-01-01T00:00:00Z");
 
-    /** A future event. Its action is null once it is cancelled or has run. */
+    /** A future event. */
     private static final class Event implements Comparable<Event> {
         final long due;
         final long number;
@@ -44,8 +44,6 @@ public final class VirtualClock implements InstantSource {
     private final Turns turns;
     private final PriorityQueue<Event> events = new PriorityQueue<>(256);
     private volatile long now;
-
-    /** Numbers the events, so that those with the same due time run in the order in which they were planned. */
     private long planned;
     private long happened;
 

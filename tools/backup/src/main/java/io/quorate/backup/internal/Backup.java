@@ -21,10 +21,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Copies the persistent entries of a namespace into a file. */
+/**
+ * Copies the persistent entries of a namespace into a file, while clients keep working. It exports them into a
+ * temporary {@link Spool}, sorts them by creation, and writes the final state of each. Runs on the caller's thread.
+ */
 final class Backup {
 
-    /** A lost connection ends an export. */
+    /** A lost connection ends an export, so the backup starts again, up to this many attempts. */
     private static final int MAX_ATTEMPTS = 3;
 
     private static final int REPORT_INTERVAL = 1000;

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A target that is closed to clients, and belongs to one restore or move. A later claim takes it over, and each further
- * write of this one then fails.
+ * One restore's or move's exclusive hold on a target namespace, which stays closed to clients from {@link #take} until
+ * {@link #activate}. A later claim takes it over, and each further write of this one then fails. Not thread-safe.
  */
 final class Claim {
 

@@ -21,8 +21,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Tells from the persistent entries of a namespace or a backup whether it has data, and whose. Parents, unused queues,
- * marks of use, generations and audit logs are no data.
+ * Finds out whether a namespace or a backup has data, and of which recipes. Call {@link #add} for each persistent
+ * entry, then {@link #complete}, and then read the results. Not thread-safe. Parents, unused queues, generations, audit
+ * logs and <i>marks of use</i>, which record that an application has taken a ticket, are no data.
  */
 final class Inventory {
 

@@ -223,7 +223,7 @@ final class Move {
             Generation moving = before.generation().in(Generation.State.MOVING, id, location);
             long revision =
                     source.change(before.closeAs(moving).build(), source.action("move begin", "to " + location));
-            // First of all, because the source already names the target to its clients.
+            // Close the target before anything else, because the source already names it to its clients.
             Claim claim = restore.claim(checkApart(), 0, id, target.action("move begin", "from " + source.name()));
             Backup.Taken taken = backup.writeTo(file);
             BackupSummary summary = restore.check(file).summary();

@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Sorts the exported entries of a namespace into data, tickets and generations, and passes the data on. */
+/**
+ * Reads a whole namespace once, and passes its persistent entries to a reader. The result holds what a backup or a
+ * restore needs besides: the tickets of lock holders and waiters, their owners, and each nested {@link Generation}.
+ */
 final class Survey {
 
     /** The nodes that the ZooKeeper adapter keeps in a namespace below this one. */

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Refuses a target that looks wrong, and asks before its entries are replaced. It writes nothing. */
+/**
+ * Checks the namespace that a restore or a move will write into, and writes nothing. A likely mistake, such as live
+ * clients or foreign data, raises a {@link Doubt}, which ends the command unless the operator allows it.
+ */
 final class TargetCheck {
 
     /** The target as the check has read it. */

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The difference between two configurations, in which each path of a YAML or JSON document counts as a key. */
+/** Lists the keys that differ between two configurations. Each path in a YAML or JSON document counts as a key. */
 final class ConfigChanges {
 
     private static final String PATH = ConfigEntries.DOCUMENT + ":";

@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Shows the progress of a long command, and asks the operator before data is lost. */
+/** A picocli mixin that shows the progress of a long command, and asks before data is lost. Not thread-safe. */
 public final class Dialog {
 
     private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -13,10 +13,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A command that runs while a lease is held.
+ * Runs a command while a lease is held, and polls both on the calling thread. The lease is <i>proven</i> up to a
+ * deadline, which each renewal of the session extends. A {@link Watchdog} kills the command if this process freezes.
  *
- * <p>The run lasts until the command and all processes that it has started have ended. If no renewal proves the lease
- * in time, they get {@code TERM}, and {@code KILL} before the proof ends. So none of them runs beside the next holder.
+ * <p>The run lasts until the command and all processes that it has started have ended. If no renewal comes in time,
+ * they get {@code TERM}, and {@code KILL} before the deadline. So none of them runs beside the next holder.
  */
 final class GuardedProcess {
 

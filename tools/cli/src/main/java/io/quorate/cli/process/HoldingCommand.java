@@ -19,7 +19,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** A subcommand that runs a command while it holds something. */
+/**
+ * The base of {@code quorate lock} and {@code quorate lead}. A subclass acquires its lease in {@link #hold}. This class
+ * then runs the user's command as a {@link GuardedProcess}, and releases the lease by closing the client.
+ */
 abstract class HoldingCommand extends Subcommand implements Callable<Integer> {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name, such as orders/42.")
@@ -69,7 +72,7 @@ abstract class HoldingCommand extends Subcommand implements Callable<Integer> {
     }
 
     /**
-     * Waits until this process holds it.
+     * Waits until this process holds the lock or the leadership of the given name.
      *
      * @param atMost how long to wait; empty for no limit
      * @return empty if it is not free and there is no time to wait

@@ -81,7 +81,7 @@ public final class Signals implements AutoCloseable {
         }
     }
 
-    /** Returns the exit status of a process that the first signal has ended. */
+    /** Returns the exit status for the last signal that arrived before there was a command. */
     public synchronized int exitStatus() {
         return STATUS_BASE + received;
     }

@@ -163,6 +163,7 @@ public final class BreakerCommand extends Subcommand.Group {
         }
     }
 
+    /** Prints the former override, and the command that restores it for its remaining seconds, rounded up. */
     private void replaced(String name, @Nullable BreakerSnapshot before) {
         Instant now = Instant.now();
         if (before == null || before.overrideAt(now).isEmpty()) {

@@ -28,7 +28,7 @@ public final class JobCommand extends Subcommand.Group {
     private static final String NAME = "The name of the job, such as reports/hourly.";
     private static final QueueView NO_INSTANCE = new QueueView(List.of(), List.of());
 
-    /** How late a run may begin. */
+    /** The time after its due time from which a run that has not begun is shown as overdue. */
     private static final Duration LATE = Duration.ofSeconds(10);
 
     @Command(description = "Lists all jobs.")

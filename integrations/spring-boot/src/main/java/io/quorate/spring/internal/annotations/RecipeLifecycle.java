@@ -65,7 +65,6 @@ public final class RecipeLifecycle
     /** The jobs of annotated methods. The map's monitor guards it and the next two fields. */
     private final Map<JobMethod, ScheduledJob> jobs = new HashMap<>();
 
-    /** True between start and stop. */
     private boolean runsJobs;
     private volatile boolean isBroken;
 

@@ -71,9 +71,7 @@ final class ClassFiles {
         return found;
     }
 
-    /**
-     * Returns the class names in the string constants of Quorate's starters, which detect optional libraries by name.
-     */
+    /** Returns the class names that occur as strings in the code of Quorate's starters. */
     Set<String> classNamesInStarters() {
         Set<String> names = new TreeSet<>();
         MethodVisitor constants = new MethodVisitor(SpringAsmInfo.ASM_VERSION) {

@@ -45,7 +45,6 @@ public final class LeaderOnlyWork {
         }
     }
 
-    /** Guards the fields below, and the running calls of each term. */
     private final ReentrantLock lock = new ReentrantLock();
 
     /** The terms that have not ended, oldest first. An old one stays as long as one of its methods hangs. */
@@ -57,7 +56,6 @@ public final class LeaderOnlyWork {
     /** Completes when no method runs any more; null unless the application shuts down. */
     private @Nullable CompletableFuture<Void> drained;
 
-    /** Registers a method. The instance steps down only if all registered methods keep failing. */
     public void add(Method method) {
         locked(() -> failures.putIfAbsent(method, 0));
     }

@@ -61,7 +61,6 @@ final class EntitySnapshot {
         return !Arrays.deepEquals(values, currentValues());
     }
 
-    /** Accepts the present values as unchanged. Called after a flush, which may set attributes itself. */
     void update() {
         values = currentValues();
     }

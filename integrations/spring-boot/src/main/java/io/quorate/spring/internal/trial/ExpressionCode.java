@@ -111,7 +111,6 @@ final class ExpressionCode {
         return node.getClass().getName() + (isCall ? node.toStringAST().split("\\(", 2)[0] : "");
     }
 
-    /** Returns whether a node is a literal, or a list, map or minus of such nodes. Keys of a map may be bare names. */
     private static boolean isData(SpelNode node) {
         boolean isMap = node instanceof InlineMap;
         return (isMap || node instanceof Literal || node instanceof InlineList || node instanceof OpMinus)
