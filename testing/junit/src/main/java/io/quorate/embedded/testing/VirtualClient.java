@@ -285,6 +285,7 @@ public final class VirtualClient {
 
     // ---- stepping
 
+    /** Lets the process react after a random delay, unless such a run is planned already. */
     void planRun() {
         clock.checkThread();
         if (!runPlanned && !dead) {
@@ -296,6 +297,10 @@ public final class VirtualClient {
         }
     }
 
+    /**
+     * Runs the due timers, the traffic with the members, and the tasks of the event loops. A blocking call within lets
+     * time pass and can lead here again, so {@link #stepping} keeps the front end from being entered twice.
+     */
     private void run() {
         if (paused || dead) {
             return;
