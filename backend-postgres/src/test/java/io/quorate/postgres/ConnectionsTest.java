@@ -24,6 +24,7 @@ import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.kit.Exchange;
 import io.quorate.spi.testing.TcpProxy;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PgBouncer;
 import java.sql.Connection;
@@ -184,7 +185,7 @@ final class ConnectionsTest extends ServerTest {
     }
 
     @Test
-    @Gate
+    @Full
     void hundredClientsSeeOneConfiguration() throws Exception {
         record Prices(int discount) {}
         List<ConfigWatcher<Prices>> watchers = new ArrayList<>();

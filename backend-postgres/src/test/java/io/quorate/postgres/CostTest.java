@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Key;
 import io.quorate.spi.Session;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ final class CostTest extends ServerTest {
     }
 
     @Test
+    @Full
     void cyclesReadNoMorePagesAsASnapshotAges() throws SQLException {
         // A permanent queue, because a new one begins without dead tickets anyway.
         try (Session session = session(server.dataSource(), LIMIT)) {

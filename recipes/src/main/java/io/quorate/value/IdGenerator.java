@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Returns ids that no other call for the same name has returned or will return, in any process.
  *
- * <p>Ids are positive, increase within a client, and have gaps. They depend neither on clocks nor on worker numbers. A
- * commit reserves a block of {@value #BLOCK_SIZE} ids, and no two commits have the same revision. The generator
- * reserves blocks ahead of time, so most calls do not wait. Safe for use by many threads.
+ * <p>Ids are positive, increase within a client that keeps its floor, and have gaps. They depend neither on clocks nor
+ * on worker numbers. A commit reserves a block of {@value #BLOCK_SIZE} ids, and no two commits have the same revision.
+ * The generator reserves blocks ahead of time, so most calls do not wait. Safe for use by many threads.
  *
  * <p>The <i>floor</i> is a number that all ids exceed. It lets an application continue ids from another source, such as
  * a database sequence. A block begins at {@code (floor / BLOCK_SIZE + revision) * BLOCK_SIZE}. Revisions keep rising

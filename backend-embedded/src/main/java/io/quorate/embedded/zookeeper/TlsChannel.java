@@ -28,7 +28,7 @@ final class TlsChannel {
 
     // Confined to the port's thread.
     private final ByteBuffer received;
-    // Whether the handshake is complete. From then on the port's thread encrypts only a final alert.
+    // Whether the handshake is complete. From then on only the loop encrypts, so no alert is sent.
     private boolean open;
 
     /**
@@ -77,7 +77,9 @@ final class TlsChannel {
                 // One read may bring several packets, and the selector does not know of those that are left.
             }
         } catch (SSLException e) {
-            sendAlert();
+            if (!open) {
+                sendAlert();
+            }
             throw new MalformedDataException("no TLS connection was established: " + e.getMessage(), e);
         }
         received.compact();

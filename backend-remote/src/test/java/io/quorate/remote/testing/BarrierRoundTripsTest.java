@@ -11,7 +11,7 @@ import io.quorate.Quorate;
 import io.quorate.Watcher;
 import io.quorate.barrier.Arrival;
 import io.quorate.barrier.DistributedBarrier;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * double barrier in the same run. Each counts its second round. The clients have different owner names, so that none is
  * asked for a sign of life.
  */
-@Gate
+@Full
 class BarrierRoundTripsTest {
 
     private static final int PARTIES = 3;

@@ -12,7 +12,7 @@ import io.quorate.Watcher;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
 import io.quorate.recipe.RecipeState;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * Counts the frames for joining a group of ten and reading its members, and compares them with Curator's group member
  * in the same run.
  */
-@Gate
+@Full
 class GroupRoundTripsTest {
 
     private static final int OTHERS = 10;

@@ -9,13 +9,13 @@ import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.recipe.RecipeState;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Counts the frames for registering an instance, and for following the instances of a service. */
-@Gate
+@Full
 class ServiceRoundTripsTest {
 
     private static final int OTHERS = 10;

@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.shard.ShardOwner;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Counts the frames for moving shards from one member to another. Curator has no recipe for this. */
-@Gate
+@Full
 class ShardRoundTripsTest {
 
     private static final int SHARDS = 100;

@@ -10,7 +10,7 @@ import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Counts the frames for putting, taking and finishing tasks, and compares them with Curator's queue in the same run.
  */
-@Gate
+@Full
 class TaskQueueRoundTripsTest {
 
     private static final int TASKS = 40;

@@ -5,7 +5,7 @@ import static io.quorate.remote.testing.MeasuredClients.openQuorate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import io.quorate.value.AtomicValue.Versioned;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Compares the atomic long with Curator's on the same server, and counts the writes of ids. */
-@Gate
+@Full
 class ValueRoundTripsTest {
 
     private final List<AutoCloseable> opened = new ArrayList<>();

@@ -36,6 +36,7 @@ import io.quorate.samples.queue.LabelPrinters;
 import io.quorate.samples.quorum.UnmodifiedClient;
 import io.quorate.samples.shard.FirstShards;
 import io.quorate.samples.value.TicketSale;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.util.ArrayList;
 import java.util.List;
@@ -197,6 +198,7 @@ final class SamplesTest {
 
     @ParameterizedTest
     @MethodSource("backends")
+    @Full
     void callsAvoidInstancesThatAreGone(String uri) throws Exception {
         List<String> lines = Output.ofTimeline(() -> BalancedCalls.main(new String[] {uri}));
 

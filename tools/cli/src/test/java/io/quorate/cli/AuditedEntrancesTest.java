@@ -171,7 +171,9 @@ final class AuditedEntrancesTest {
         ana().delete(Admin.Kind.ATOMIC_LONG, "visits");
         assertOneRecord("delete", "ana");
 
-        assertThat(methods(Admin.class).filter(name -> !name.matches(READING_METHODS)))
+        assertThat(methods(Admin.class)
+                        .map(name -> name.replace("Async", ""))
+                        .filter(name -> !name.matches(READING_METHODS)))
                 .hasSameElementsAs(covered);
         assertThat(methods(EnsembleMemberMXBean.class))
                 .as("JMX changes nothing")

@@ -303,9 +303,7 @@ public final class TcpNetwork implements Network, Closeable {
         }
     }
 
-    /**
-     * Resolves the members' names, so that those that this one never dials also get a member's rate limit.
-     */
+    /** Resolves the members' names, so that those that this one never dials also get a member's rate limit. */
     private void lookUpNames() {
         List<PeerAddress> names = settings.members().all().values().stream()
                 .filter(member -> member.literal().isEmpty())

@@ -10,6 +10,7 @@ import io.quorate.embedded.transport.wire.PeerMessages;
 import io.quorate.embedded.transport.wire.TransportInputs;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.Message;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -379,6 +380,7 @@ class TcpNetworkTest {
 
     /** The port refuses connections from many addresses without a thread for each, and the members continue. */
     @Test
+    @Full
     void connectionsFromManyAddressesAreRefused() throws Exception {
         try (TcpPair pair = new TcpPair(SILENCE)) {
             PeerAddress target = pair.address(1);

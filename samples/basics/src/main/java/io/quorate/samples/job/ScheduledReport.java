@@ -2,7 +2,6 @@ package io.quorate.samples.job;
 
 import io.quorate.Quorate;
 import io.quorate.job.Schedule;
-import io.quorate.job.ScheduledJob;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
@@ -13,7 +12,7 @@ public final class ScheduledReport {
         String uri = args.length == 0 ? "embedded:" : args[0];
         CountDownLatch reports = new CountDownLatch(2);
         try (Quorate quorate = Quorate.open(uri)) {
-            ScheduledJob job = quorate.startJob("report", Schedule.every(Duration.ofSeconds(1)), run -> {
+            quorate.startJob("report", Schedule.every(Duration.ofSeconds(1)), run -> {
                 System.out.println("Writes the report of " + run.dueAt());
                 reports.countDown();
             });

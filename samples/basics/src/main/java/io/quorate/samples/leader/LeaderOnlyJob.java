@@ -1,7 +1,6 @@
 package io.quorate.samples.leader;
 
 import io.quorate.Quorate;
-import io.quorate.leader.LeaderElection;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
 import java.util.concurrent.CountDownLatch;
@@ -24,7 +23,7 @@ public final class LeaderOnlyJob {
 
     private static CountDownLatch takePart(Quorate quorate, String name) {
         CountDownLatch hasWorked = new CountDownLatch(1);
-        LeaderElection election = quorate.startElection("reports", leadership -> {
+        quorate.startElection("reports", leadership -> {
             while (!leadership.shouldStop()) {
                 System.out.println(name + " writes the report in term " + leadership.term());
                 hasWorked.countDown();

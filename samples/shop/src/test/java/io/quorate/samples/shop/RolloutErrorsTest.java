@@ -119,7 +119,7 @@ final class RolloutErrorsTest {
 
                 await().atMost(LIMIT)
                         .untilAsserted(() ->
-                                assertThat(shop.getBean(RequestCounts.class)).hasToString("1 of 4"));
+                                assertThat(shop.getBean(RequestCounts.class)).hasToString("3 successes, 1 errors"));
             }
         }
     }

@@ -51,6 +51,7 @@ public final class Faults {
 
     /** Marks a client as cut off, as {@link #HANG} marks it as paused. The waits after a fault skip such clients. */
     private static final Interference CUT = message -> Interference.Delivery.BREAKS_CONNECTION;
+
     private static final Interference HANG = message -> Interference.Delivery.IS_LOST;
 
     private final Interferences<EmbeddedBackend> interferences = new Interferences<>(EmbeddedBackend::interfere);

@@ -38,6 +38,7 @@ final class VirtualMember {
 
     /** Counts the starts, so that the ticks that were planned for an earlier start end. */
     private long incarnations;
+
     private long servingVersion;
 
     VirtualMember(

@@ -3,8 +3,6 @@ package io.quorate.embedded.testing;
 import io.quorate.embedded.transport.PeerMessage;
 import io.quorate.embedded.transport.Transport;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +27,12 @@ final class VirtualNetwork {
 
     /** One direction between two members. */
     private static final class Channel {
-        final ArrayDeque<Packet> held = new ArrayDeque<>();
+        /** The packets in transit, the oldest first. Each delivery takes the oldest, which preserves their order. */
+        final ArrayDeque<Packet> packets = new ArrayDeque<>();
+
+        /** The number of deliveries that wait until the direction is open again. */
+        int held;
+
         long lastArrival;
     }
 
@@ -58,9 +61,9 @@ final class VirtualNetwork {
         blocked[from - 1][to - 1] = closed;
         if (!closed) {
             Channel channel = channels[from - 1][to - 1];
-            List<Packet> held = new ArrayList<>(channel.held);
-            channel.held.clear();
-            held.forEach(packet -> transmit(from - 1, to - 1, packet));
+            for (; channel.held > 0; channel.held--) {
+                scheduleDelivery(from - 1, to - 1);
+            }
         }
     }
 
@@ -78,17 +81,24 @@ final class VirtualNetwork {
 
     private void transmit(int from, int to, Packet packet) {
         Channel channel = channels[from][to];
+        channel.packets.add(packet);
         if (blocked[from][to]) {
-            channel.held.add(packet);
-            return;
+            channel.held++;
+        } else {
+            scheduleDelivery(from, to);
         }
+    }
+
+    private void scheduleDelivery(int from, int to) {
+        Channel channel = channels[from][to];
         long arrival = Math.max(channel.lastArrival, clock.nanos() + delayNanos.getAsLong());
         channel.lastArrival = arrival;
         clock.in(arrival - clock.nanos(), () -> {
             if (blocked[from][to]) {
-                channel.held.add(packet);
+                channel.held++;
             } else {
-                packet.to().arrive(packet.arrival());
+                Packet oldest = channel.packets.remove();
+                oldest.to().arrive(oldest.arrival());
             }
         });
     }

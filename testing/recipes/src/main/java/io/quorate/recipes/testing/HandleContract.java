@@ -111,6 +111,7 @@ public abstract class HandleContract extends RecipeContract {
                 RecipeContext.class,
                 Guard.class,
                 Projection.class,
+                Backend.class,
                 Session.class,
                 Subscription.class,
                 AtomicValue.Versioned.class,

@@ -3,6 +3,7 @@ package io.quorate.text.testing;
 import io.quorate.Key;
 import io.quorate.lease.LeaseTask;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -89,8 +90,8 @@ final class HostileCaller {
 
     private void callAll(Object target, int depth) {
         describe(target);
-        // Listeners of a raw session must not throw.
-        if (depth > DEEPEST || !isTested(target) || target instanceof Session) {
+        // Listeners of a raw session must not throw, and the methods of a backend can break it for the next test.
+        if (depth > DEEPEST || !isTested(target) || target instanceof Session || target instanceof Backend) {
             return;
         }
         publicTypes(target.getClass())

@@ -66,10 +66,12 @@ final class EarlyRead {
 
     /** All that the connection depends on. The import is read again if a later file changes any of it. */
     private final List<Object> settings;
+
     private Optional<QuorateProperties> properties = Optional.empty();
 
     /** The URL, user and password of the data source; empty unless that is the backend. */
     private List<String> database = List.of();
+
     private String address = "";
     private String advice = "Quorate can load an import earlier only if quorate.uri or spring.datasource.url names the"
             + " backend that the application uses.";

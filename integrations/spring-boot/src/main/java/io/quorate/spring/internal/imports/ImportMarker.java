@@ -44,6 +44,7 @@ final class ImportMarker extends AbstractMap<String, Object> {
 
     /** Set by {@link #handOver}, which ends the recording. Until then, only the starting thread changes this object. */
     private volatile boolean hasBeans;
+
     private volatile Set<ConfigurationPropertyName> used = Set.of();
     private @Nullable EarlyRead read;
 

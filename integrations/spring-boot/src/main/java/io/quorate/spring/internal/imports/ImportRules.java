@@ -137,6 +137,7 @@ record ImportRules(
 
         /** Limits the lookups for one value. The cost, in characters plus a fee for each lookup, covers all values. */
         private static final int MAX_LOOKUPS = 1_000;
+
         private static final int COST_OF_LOOKUP = 50;
 
         private final PropertySourcesPropertyResolver resolver;

@@ -40,6 +40,7 @@ final class ImportValues {
 
     /** Limits the sum of the levels of all keys. The key {@code a.b.c} has three. */
     private static final int MAX_LEVELS = 10_000;
+
     private static final int MAX_KEY = 1_024;
     private static final ConfigurationPropertyName ACTIVATE = canonical("spring.config.activate");
     private static final ConfigurationPropertyName ON_PROFILE = ACTIVATE.append("on-profile");

@@ -40,6 +40,7 @@ public final class ImportTrial {
 
     /** What the place that is being tried has read from this import, and all names that it has looked up. */
     private final Set<String> lastReads = new HashSet<>();
+
     private Lookups lastLookups = new Lookups();
 
     /**

@@ -257,7 +257,7 @@ final class RefusedAnnotationsTest {
         "wait=-1s, negative",
         "wait=soon, waitTime",
         "leader=a//b, segment",
-        "job=, segment",
+        "job=, must not be empty",
         "cron=, exactly one",
         "every=1h, exactly one",
         "cron=61 * * * *, minute",

@@ -56,7 +56,7 @@ final class RequestObservationsTest extends ImportFixture {
                         .block(LIMIT);
             }
 
-            assertThat(shop.getBean(RequestCounts.class)).hasToString("2 of 5");
+            assertThat(shop.getBean(RequestCounts.class)).hasToString("3 successes, 2 errors");
         });
     }
 
