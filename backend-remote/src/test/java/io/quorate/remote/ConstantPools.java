@@ -2,15 +2,16 @@ package io.quorate.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
@@ -21,6 +22,8 @@ final class ConstantPools {
     private static final Path CLASSES = Path.of("target", "classes");
     private static final Pattern SYMBOL = Pattern.compile("#\\d+ = (?:Class|\\w+ref|InvokeDynamic) .*// +(\\S+)");
 
+    private static final Pattern THIS_CLASS = Pattern.compile("this_class: .*// \"?([^\\s\"]+)");
+
     private ConstantPools() {}
 
     /**
@@ -28,24 +31,27 @@ final class ConstantPools {
      */
     static Map<String, List<String>> symbols() throws IOException {
         ToolProvider javap = ToolProvider.findFirst("javap").orElseThrow();
-        Map<String, List<String>> symbols = new TreeMap<>();
+        List<String> arguments = new ArrayList<>(List.of("-v"));
         try (Stream<Path> files = Files.walk(CLASSES)) {
-            for (Path file :
-                    files.filter(each -> each.toString().endsWith(".class")).toList()) {
-                StringWriter text = new StringWriter();
-                PrintWriter out = new PrintWriter(text);
-                assertThat(javap.run(out, out, "-v", file.toString())).isZero();
+            files.map(Path::toString).filter(file -> file.endsWith(".class")).forEach(arguments::add);
+        }
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        // One run reads all classes, because each run opens the whole class path.
+        assertThat(javap.run(out, out, arguments.toArray(String[]::new))).isZero();
+        Map<String, List<String>> symbols = new TreeMap<>();
+        for (String listing : text.toString().split("(?m)^Classfile ", -1)) {
+            Matcher name = THIS_CLASS.matcher(listing);
+            if (name.find()) {
                 symbols.put(
-                        CLASSES.relativize(file)
-                                .toString()
-                                .replace(".class", "")
-                                .replace(File.separatorChar, '.'),
-                        SYMBOL.matcher(text.toString())
+                        name.group(1).replace('/', '.'),
+                        SYMBOL.matcher(listing)
                                 .results()
                                 .map(match -> match.group(1).replace("\"", ""))
                                 .toList());
             }
         }
+        assertThat(symbols).hasSize(arguments.size() - 1);
         return symbols;
     }
 }

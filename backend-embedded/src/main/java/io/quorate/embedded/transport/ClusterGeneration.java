@@ -38,6 +38,7 @@ public final class ClusterGeneration {
         return newest.get() > current;
     }
 
+    /** Records a generation that another member has reported. The highest one is kept. */
     public void learn(long generation) {
         newest.accumulateAndGet(generation, Math::max);
     }

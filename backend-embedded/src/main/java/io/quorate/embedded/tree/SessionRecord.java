@@ -18,8 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionRecord {
 
+    /** The id of the session. */
     public final long id;
+    /** The transaction that opened the session. */
     public final Txn.OpenSession opening;
+
     final long identityHash;
     final Set<Znode> ephemerals = new LinkedHashSet<>();
 
@@ -52,18 +55,22 @@ public final class SessionRecord {
         return Digest.withoutAnswers(this) + answersHash;
     }
 
+    /** Returns the number of the last operation whose answer the client has acknowledged. */
     public long acknowledged() {
         return acknowledged;
     }
 
+    /** Returns the number of the last operation that was applied. */
     public long lastOperation() {
         return lastOperation;
     }
 
+    /** Returns how many nodes the session owns. */
     public int ephemeralCount() {
         return ephemerals.size();
     }
 
+    /** Returns the total size of the paths of the nodes that the session owns. */
     public long ephemeralPathBytes() {
         return ephemeralPathBytes;
     }

@@ -130,10 +130,12 @@ public final class Znode {
         spareBytes = (byte) (array.length - value.length);
     }
 
+    /** Returns the access control list. */
     public AccessList access() {
         return access;
     }
 
+    /** Returns the number of direct children. */
     public int childCount() {
         return children == null ? 0 : children.count;
     }
@@ -164,10 +166,12 @@ public final class Znode {
         return new String(path);
     }
 
+    /** Returns the size with which this node counts against the limit of the state. */
     public int sizeInBytes() {
         return sizeInBytes(kind, pathLength, name.length(), dataLength(), access);
     }
 
+    /** Returns the size that such a node would have. */
     public static int sizeInBytes(NodeKind kind, String path, byte @Nullable [] data, AccessList access) {
         return sizeInBytes(
                 kind, path.length(), path.length() - path.lastIndexOf('/') - 1, data == null ? 0 : data.length, access);
@@ -221,6 +225,7 @@ public final class Znode {
         return kind == NodeKind.TTL && childCount() == 0 && nowMillis - mtime > owner;
     }
 
+    /** Returns the node's versions, times and counts, as ZooKeeper reports them. */
     public Stat stat() {
         Children below = children;
         return new Stat(

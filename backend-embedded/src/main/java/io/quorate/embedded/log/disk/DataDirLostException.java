@@ -4,6 +4,7 @@ package io.quorate.embedded.log.disk;
 public final class DataDirLostException extends StorageException {
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception for the directory of a member. */
     public DataDirLostException(String location, long nodeId) {
         super(
                 "data directory " + location + " is empty, but member " + nodeId

@@ -21,11 +21,13 @@ public record FreeSpace(String directory, long freeBytes, long reserveBytes, boo
         return new FreeSpace(directory, Long.MAX_VALUE, reserveBytes, false, Optional.empty());
     }
 
+    /** Returns the state after a measurement. A disk that was low stays low until it has more than the reserve. */
     public FreeSpace measured(long bytes) {
         return new FreeSpace(
                 directory, bytes, reserveBytes, bytes < (isLow ? enoughBytes() : reserveBytes), Optional.empty());
     }
 
+    /** Returns the state after old files were deleted. The reserve alone is then enough. */
     public FreeSpace measuredAfterPurge(long bytes) {
         return new FreeSpace(directory, bytes, reserveBytes, bytes < reserveBytes, Optional.empty());
     }

@@ -11,10 +11,12 @@ import java.util.UUID;
  */
 public record Identity(UUID clusterId, long nodeId, long incarnation) {
 
+    /** Reads an identity as {@link #writeTo} has written it. */
     public static Identity readFrom(ByteBuffer in) {
         return new Identity(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong());
     }
 
+    /** Writes this identity at the buffer's position. */
     public void writeTo(ByteBuffer out) {
         out.putLong(clusterId.getMostSignificantBits()).putLong(clusterId.getLeastSignificantBits());
         out.putLong(nodeId).putLong(incarnation);

@@ -10,8 +10,11 @@ public final class Names {
     /** Locked against other users in the same process. */
     static final String JVM_LOCK = "lock-jvm";
 
+    /** One of the two metadata files, which a member writes alternately. */
     public static final String META_A = "meta-a";
+    /** The other metadata file. */
     public static final String META_B = "meta-b";
+    /** The suffix of a file that is not complete yet. */
     public static final String TMP = ".tmp";
     /** The prefix of files that a replacement has prepared. */
     public static final String STAGED = "new-";
@@ -21,7 +24,9 @@ public final class Names {
     /** Marks files as unusable although each of them is intact. Contains the reason. */
     public static final String INVALIDATED = "invalidated";
 
+    /** Marks the first step of a replacement, which sets the old files aside. */
     public static final String MOVING_ASIDE = "replacement-moving-aside";
+    /** Marks the second step of a replacement, which renames the prepared files. */
     public static final String MOVING_IN = "replacement-moving-in";
 
     private static final String SEGMENT = "seg-";
@@ -31,18 +36,22 @@ public final class Names {
 
     private Names() {}
 
+    /** Returns the name of the log segment that begins with an index. */
     public static String segment(long firstIndex) {
         return SEGMENT + String.format(Locale.ROOT, "%016x", firstIndex);
     }
 
+    /** Returns the name of the snapshot that ends with an index. */
     public static String snapshot(long lastIndex) {
         return SNAPSHOT + String.format(Locale.ROOT, "%016x", lastIndex);
     }
 
+    /** Returns whether a name is that of a log segment. */
     public static boolean isSegment(String name) {
         return name.matches(SEGMENT + INDEX);
     }
 
+    /** Returns whether a name is that of a snapshot. */
     public static boolean isSnapshot(String name) {
         return name.matches(SNAPSHOT + INDEX);
     }
@@ -61,6 +70,7 @@ public final class Names {
         return isLive(name) || name.equals(MOVING_ASIDE) || name.equals(MOVING_IN);
     }
 
+    /** Returns the index in the name of a segment or a snapshot. */
     public static long indexIn(String name) {
         return Long.parseLong(name.substring(name.indexOf('-') + 1), 16);
     }

@@ -55,10 +55,12 @@ public final class Sectors {
         return (int) crc.getValue();
     }
 
+    /** Rounds a size up to whole sectors. */
     public static long roundUp(long bytes) {
         return (bytes + SIZE - 1) / SIZE * SIZE;
     }
 
+    /** Returns whether the bytes from {@code from} to just before {@code to} are all zero. */
     public static boolean isZero(ByteBuffer buffer, int from, int to) {
         int at = from;
         while (to - at >= Long.BYTES && buffer.getLong(at) == 0) {

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception, and escapes foreign text in its message. */
     public StorageException(String message, @Nullable Throwable cause) {
         super(printable(message), cause);
     }

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class StorageFullException extends StorageException {
     private static final long serialVersionUID = 1L;
 
+    /** Creates the exception with the failure of the disk, if there is one. */
     public StorageFullException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

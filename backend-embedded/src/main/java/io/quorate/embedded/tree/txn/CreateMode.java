@@ -40,6 +40,7 @@ public enum CreateMode {
         return sequential;
     }
 
+    /** Returns the number that stands for this constant in the log and in messages. */
     public int number() {
         return number;
     }

@@ -49,6 +49,7 @@ public enum LimitKind {
         return this == NODES || this == TOTAL_BYTES;
     }
 
+    /** Returns the number that stands for this constant in the log and in messages. */
     public int number() {
         return number;
     }

@@ -21,10 +21,12 @@ public enum NodeKind {
         this.number = number;
     }
 
+    /** Returns the number that stands for this constant in the log and in messages. */
     public int number() {
         return number;
     }
 
+    /** Returns the kind with a {@link #number()}, or throws {@link MalformedDataException}. */
     public static NodeKind of(int number) {
         if (number >= KINDS.length) {
             throw new MalformedDataException("no kind of node has the number " + number);

@@ -10,6 +10,7 @@ import java.util.Arrays;
  */
 public final class Paths {
 
+    /** The path of the root node. */
     public static final String ROOT = "/";
 
     /** The name below the root that no {@link Key} can have, although there may be such a node. */
@@ -20,19 +21,23 @@ public final class Paths {
 
     private Paths() {}
 
+    /** Returns whether a path is that of the root. */
     public static boolean isRoot(String path) {
         return path.length() == 1;
     }
 
+    /** Returns the parent of a path that is not the root. */
     public static String parent(String path) {
         int slash = path.lastIndexOf('/');
         return slash == 0 ? ROOT : path.substring(0, slash);
     }
 
+    /** Returns the last segment of a path. */
     public static String name(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
+    /** Returns the path of a parent's child. */
     public static String child(String parent, String name) {
         return isRoot(parent) ? parent + name : parent + '/' + name;
     }

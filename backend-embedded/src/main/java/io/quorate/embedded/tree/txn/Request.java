@@ -56,6 +56,7 @@ public sealed interface Request {
     @SuppressWarnings("ArrayRecordComponent")
     record OpenSession(byte[] password, int timeoutMillis, String ownerName) implements Request {
 
+        /** The greatest length of an owner name. */
         public static final int MAX_OWNER_NAME = 128;
 
         /** Checks the ranges above. */

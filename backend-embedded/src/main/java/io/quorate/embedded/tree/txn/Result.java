@@ -51,6 +51,7 @@ public sealed interface Result {
             this.number = number;
         }
 
+        /** Returns the number that stands for this constant in the log and in messages. */
         public int number() {
             return number;
         }

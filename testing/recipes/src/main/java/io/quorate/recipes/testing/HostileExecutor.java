@@ -7,7 +7,9 @@ import io.quorate.spi.testing.UserFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +99,12 @@ class HostileExecutor implements Executor {
         @Override
         public boolean inEventLoop() {
             return eventLoop.inEventLoop();
+        }
+
+        @Override
+        public <T extends @Nullable Object> CompletableFuture<T> runUntil(
+                Supplier<CompletableFuture<T>> operation, Duration atMost) {
+            return eventLoop.runUntil(operation, atMost);
         }
 
         @Override

@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.TestInstance;
  * <p>A subclass names the packages that its module may use, and adds the rules that hold for that module alone. By
  * default, no class may read a clock, start a thread or draw a random number: a subclass states the exceptions.
  */
+@Gate
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class ArchitectureContract {
     private JavaClasses mainClasses = new ClassFileImporter().importClasses();
