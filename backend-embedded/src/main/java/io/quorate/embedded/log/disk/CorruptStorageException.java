@@ -44,7 +44,7 @@ public final class CorruptStorageException extends StorageException {
         return !reason.contains("Input/output error") && !reason.contains("needs cleaning");
     }
 
-    /** Creates the exception for a record whose content cannot be decoded. */
+    /** Creates the exception for a file that the disk fails to read. */
     public static CorruptStorageException unreadable(String file, long offset, long index, Throwable cause) {
         return new CorruptStorageException(
                 message(file, offset, index, "cannot be read: " + cause.getMessage()), cause);

@@ -10,9 +10,9 @@ public final class Names {
     /** Locked against other users in the same process. */
     static final String JVM_LOCK = "lock-jvm";
 
-    /** One of the two metadata files, which a member writes alternately. */
+    /** The first of the two copies of the metadata. */
     public static final String META_A = "meta-a";
-    /** The other metadata file. */
+    /** The second copy of the metadata. */
     public static final String META_B = "meta-b";
     /** The suffix of a file that is not complete yet. */
     public static final String TMP = ".tmp";

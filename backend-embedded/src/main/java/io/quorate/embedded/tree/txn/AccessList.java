@@ -204,7 +204,7 @@ public final class AccessList {
         return granted;
     }
 
-    /** Returns whether this is the default list, which allows every client everything. */
+    /** Returns whether this list allows every client everything. */
     public boolean isOpen() {
         return bytes == 0;
     }
