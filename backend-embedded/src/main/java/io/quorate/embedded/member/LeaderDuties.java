@@ -1,6 +1,7 @@
 package io.quorate.embedded.member;
 
 import io.quorate.embedded.transport.PeerMessage;
+import io.quorate.embedded.tree.Prefetcher;
 import io.quorate.embedded.tree.SessionView;
 import io.quorate.embedded.tree.codec.TxnCodec;
 import io.quorate.embedded.tree.txn.LimitKind;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -59,6 +61,7 @@ final class LeaderDuties {
     private final Member member;
     private final Serving serving;
     private final TxnCodec codec = new TxnCodec();
+    private final Prefetcher prefetcher = new Prefetcher();
     private final SessionExpiry expiry;
     private final DigestAudit audit;
     private final ArrayDeque<Incoming> requests = new ArrayDeque<>();
@@ -355,12 +358,16 @@ final class LeaderDuties {
             return false;
         }
         long last = 0;
+        int taken = 0;
         int count = 0;
         long bytes = 0;
         long now = wallMillis.getAsLong();
         current.limitTo(member.stateLimit());
         long portUntil = portRequests.isEmpty() ? 0 : monotonicNanos.getAsLong() + PORT_SLICE_NANOS;
         while (next != 0 && count < MAX_BATCH && bytes < maxBatchBytes) {
+            if (taken++ % Prefetcher.GROUP == 0 && requests.size() > 1 && Prefetcher.helps(member.state())) {
+                prefetch();
+            }
             Incoming incoming = takeNext(portUntil);
             if (incoming == null) {
                 break;
@@ -403,6 +410,14 @@ final class LeaderDuties {
         Incoming next = portsTurn ? portRequests.remove() : requests.poll();
         requestBytes -= next == null ? 0 : next.weight();
         return next;
+    }
+
+    private void prefetch() {
+        Iterator<Incoming> next = requests.iterator();
+        for (int i = 0; i < Prefetcher.GROUP && next.hasNext(); i++) {
+            prefetcher.add(next.next().request());
+        }
+        prefetcher.load(member.state());
     }
 
     private void forgetApplied() {

@@ -1,5 +1,6 @@
 package io.quorate.embedded.member;
 
+import io.quorate.embedded.tree.Prefetcher;
 import io.quorate.embedded.tree.SnapshotLoader;
 import io.quorate.embedded.tree.StateMachine;
 import io.quorate.embedded.tree.codec.TxnCodec;
@@ -9,6 +10,7 @@ import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RecordType;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,10 @@ final class Replica {
     /** The largest size of the payloads of those records. */
     static final int DECODED_PAYLOAD_BYTES = 2 << 20;
 
+    /** The size of the payloads after which a group of records ends. Decoding copies them. */
+    private static final int GROUP_BYTES = 64 * 1024;
+
+    private final Prefetcher prefetcher = new Prefetcher();
     private final ArrayDeque<LogRecord> decoded = new ArrayDeque<>();
     private long decodedBytes;
     private StateMachine state = new StateMachine();
@@ -66,13 +72,15 @@ final class Replica {
 
     /** Applies committed records, and reports each transaction with its index right after it was applied. */
     void apply(long applied, long through, ObjLongConsumer<Txn> listener) {
-        for (long index = applied + 1; index <= through; index++) {
-            LogRecord record = tail.get(index);
-            Txn txn = record.type() == RecordType.TXN ? decode(record) : new Txn.NoOp();
-            apply(record, txn);
-            listener.accept(txn, index);
-            if (record.content() != null) {
-                keepDecoded(record);
+        long index = applied;
+        while (index < through) {
+            for (Txn txn : nextGroup(index + 1, through)) {
+                LogRecord record = tail.get(++index);
+                apply(record, txn);
+                listener.accept(txn, index);
+                if (record.content() != null) {
+                    keepDecoded(record);
+                }
             }
         }
         tail.compact(through);
@@ -86,6 +94,23 @@ final class Replica {
             decodedBytes -= oldest.payload().length;
             oldest.forgetContent();
         }
+    }
+
+    /** Decodes the first few records of a range, and prefetches the part of the state that they change. */
+    private List<Txn> nextGroup(long from, long through) {
+        long last = Math.min(through, from + Prefetcher.GROUP - 1);
+        List<Txn> group = new ArrayList<>((int) (last - from + 1));
+        long bytes = 0;
+        for (long index = from; index <= last && bytes < GROUP_BYTES; index++) {
+            LogRecord record = tail.get(index);
+            group.add(record.type() == RecordType.TXN ? decode(record) : new Txn.NoOp());
+            bytes += record.payload().length;
+        }
+        if (group.size() > 1 && Prefetcher.helps(state)) {
+            group.forEach(prefetcher::add);
+            prefetcher.load(state);
+        }
+        return group;
     }
 
     private void apply(LogRecord record, Txn txn) {

@@ -2,13 +2,11 @@ package io.quorate.embedded.tree;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The children of a node, as a list in creation order and by their names.
+ * The children of a node, as a list in creation order.
  *
  * <p>Children are ordered by the index that created them and, within one transaction, by name. The order therefore
  * follows from the nodes alone, and is equal on all members. Confined to the member's thread.
@@ -17,8 +15,6 @@ final class Children {
 
     static final Comparator<Znode> CREATION_ORDER =
             (a, b) -> a.czxid != b.czxid ? Long.compare(a.czxid, b.czxid) : a.name.compareTo(b.name);
-
-    private final Map<String, Znode> byName = new HashMap<>(2);
 
     int count;
     // ZnodeTree maintains these: the count of creations and deletions, and the number of the next sequential child.
@@ -30,11 +26,6 @@ final class Children {
 
     @Nullable
     Znode last;
-
-    @Nullable
-    Znode find(String name) {
-        return byName.get(name);
-    }
 
     /**
      * Adds a node that no other child is newer than, except those of the same transaction. It only appends, because
@@ -52,7 +43,6 @@ final class Children {
     /** Adds a node at the end, regardless of its age. The caller sorts the children afterwards. */
     void append(Znode node) {
         link(node);
-        byName.put(node.name, node);
         count++;
     }
 
@@ -69,7 +59,6 @@ final class Children {
         } else {
             after.previous = before;
         }
-        byName.remove(node.name);
         count--;
     }
 

@@ -43,6 +43,7 @@ final class Invariants {
     void check() {
         checkNode(state.tree.root);
         hold(nodes == state.tree.nodes, "there are " + nodes + " nodes, not " + state.tree.nodes);
+        hold(nodes == state.tree.byPath.size() + 1, "the index has nodes that are not in the tree");
         hold(bytes == state.tree.bytes, "the nodes have " + bytes + " bytes, not " + state.tree.bytes);
         hold(digest == state.tree.digest(), "the digest of the nodes is out of date");
         hold(spent.equals(state.tree.spentContainers), "the set of spent containers is out of date");

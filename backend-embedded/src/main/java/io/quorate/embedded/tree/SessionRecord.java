@@ -133,6 +133,12 @@ public final class SessionRecord {
         return (int) operation & (length - 1);
     }
 
+    /** Loads what a write needs, see {@link Prefetcher}. */
+    long touch() {
+        int slot = slot(lastOperation, indexes.length);
+        return opening.timeMillis() + indexes[slot] + ephemerals.size() + (results[slot] == null ? 0 : 1);
+    }
+
     SessionView view() {
         return new SessionView(id, opening.timeoutMillis(), opening.ownerName(), ephemerals.size());
     }

@@ -197,6 +197,7 @@ public final class SnapshotLoader {
         }
         Znode parent = place(Paths.parent(path));
         Znode child = new Znode(parent, Paths.name(path), NodeKind.PERSISTENT);
+        tree.byPath.add(path, child);
         child.czxid = Znode.UNREAD;
         parent.childrenForChange().append(child);
         return child;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class Znode {
 
     /**
-     * The estimated heap of a node without its name and value: the object, two array headers, and its entry in its
-     * parent's map.
+     * The estimated heap of a node without its name and value: the object, two array headers, and its slot in the
+     * index.
      */
     static final int OVERHEAD_BYTES = 180;
 
@@ -128,6 +128,19 @@ public final class Znode {
             System.arraycopy(value, 0, array, 0, value.length);
         }
         spareBytes = (byte) (array.length - value.length);
+    }
+
+    /** Returns whether this node has a path. */
+    boolean isAt(String path) {
+        int end = path.length();
+        for (Znode node = this; node.parent != null; node = node.parent) {
+            int slash = end - node.name.length() - 1;
+            if (slash < 0 || path.charAt(slash) != '/' || !path.startsWith(node.name, slash + 1)) {
+                return false;
+            }
+            end = slash;
+        }
+        return end == 0;
     }
 
     /** Returns the access control list. */

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * All nodes, with their number, size and digest.
  *
- * <p>{@link #create}, {@link #update}, {@link #permit} and {@link #delete} maintain the totals, and notify the current
- * snapshot before they change a node. Call {@link #endTransaction} after a transaction that creates nodes. Confined to
- * the member's thread.
+ * <p>{@link #create}, {@link #update}, {@link #permit} and {@link #delete} maintain the index and the totals, and
+ * notify the current snapshot before they change a node. Call {@link #endTransaction} after a transaction that creates
+ * nodes. Confined to the member's thread.
  *
  * <p>The digest is a sum of hashes, and callers ask for it about once in a thousand transactions. A changed node
  * therefore leaves the sum. It is hashed again when a caller asks, or when enough changed nodes have accumulated. Its
@@ -28,6 +28,9 @@ final class ZnodeTree {
     private static final int MAX_UNSUMMED = 64;
 
     final Znode root = new Znode(null, "", NodeKind.PERSISTENT);
+
+    /** All nodes except the root. */
+    final NodeIndex byPath = new NodeIndex();
 
     private final List<Znode> unsummed = new ArrayList<>();
 
@@ -72,18 +75,9 @@ final class ZnodeTree {
         node.unsummed = true;
     }
 
-    /** Returns the node at a path, by a walk from the root. */
     @Nullable
     Znode find(String path) {
-        Znode node = root;
-        int start = 1;
-        while (node != null && start < path.length()) {
-            int slash = path.indexOf('/', start);
-            int end = slash < 0 ? path.length() : slash;
-            node = node.children == null ? null : node.children.find(path.substring(start, end));
-            start = end + 1;
-        }
-        return node;
+        return Paths.isRoot(path) ? root : byPath.find(path);
     }
 
     /** Creates a node. The owner is a session or a time to live, depending on the kind. */
@@ -119,6 +113,7 @@ final class ZnodeTree {
             spentContainers.remove(parent);
             unusedContainers.remove(parent);
         }
+        byPath.add(path, node);
         add(node);
         node.shareAccess();
         return node;
@@ -175,6 +170,7 @@ final class ZnodeTree {
         node.unsummed = false;
         beforeChange(parent);
         Children siblings = parent.childrenForChange();
+        byPath.remove(path, node);
         siblings.remove(node);
         siblings.cversion++;
         parent.pzxid = index;

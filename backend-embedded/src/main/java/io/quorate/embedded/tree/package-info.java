@@ -62,6 +62,8 @@
  *       nodes.
  *   <li>Children are a list in creation order, not a sorted map. A listing needs no sorting, and a queue stays in order
  *       even when its sequence numbers wrap around.
+ *   <li>One hash table finds all nodes by their paths. In a large state, each step of a walk from the root would wait
+ *       for the main memory.
  * </ul>
  */
 @NullMarked

@@ -74,7 +74,7 @@ class ReplicaTest {
         assertThat(large).filteredOn(record -> record.content() != null).isEqualTo(large.subList(6, 10));
     }
 
-    /** The replica must neither apply a record early nor pass the commit index. */
+    /** The replica decodes records in groups, and must neither apply one early nor pass the commit index. */
     @Test
     void listenerSeesTheStateRightAfterEachRecord() {
         Replica replica = new Replica();
