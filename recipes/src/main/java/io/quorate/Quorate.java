@@ -174,9 +174,10 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Starts an election that runs a task while it leads, with default options. Returns at once. The election competes
-     * with all clients that use the same name on the same backend and namespace, latches included, until it or the
-     * client is closed. {@link LeaderElection#builder} has the options, and builds an election that you start later.
+     * Starts an election that runs a task while it leads, with default options. Returns at once. A task that returns
+     * hands over, and runs again in this client's next term. The election competes with all clients that use the same
+     * name on the same backend and namespace, latches included, until it or the client is closed.
+     * {@link LeaderElection#builder} has the options, and builds an election that you start later.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -235,6 +236,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
     /**
      * Returns the means to pause, resume or trigger a job that any client has started. This client does not take part.
+     * A pause or a request for a run is stored even if no client has started a job of this name yet, so check the name.
      *
      * @throws SessionClosedException if this client is closed
      */

@@ -5,6 +5,7 @@ import io.quorate.embedded.member.Member;
 import io.quorate.embedded.transport.tcp.TcpNetwork;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.MemberList;
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -136,7 +137,7 @@ final class AutomaticObservers {
                             "member {} removes observer {}, which has been away for {}",
                             self,
                             id,
-                            pattern.observerTimeout());
+                            Durations.format(pattern.observerTimeout()));
                     leader.requireServing()
                             .changeMembers(
                                     new MemberChange(MemberChange.Kind.REMOVE, id, "", ""),

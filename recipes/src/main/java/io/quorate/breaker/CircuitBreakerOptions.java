@@ -315,7 +315,8 @@ public final class CircuitBreakerOptions {
 
         /**
          * Sets how many calls of an instance must fail in a row to open the breaker, whatever the rate; 10 by default,
-         * 0 for never. Slow calls count likewise.
+         * 0 for never. Slow calls count likewise. The {@linkplain #minimumNumberOfCalls minimum number of calls}
+         * applies too.
          */
         public Builder consecutiveFailureThreshold(int value) {
             this.consecutiveFailureThreshold = value;

@@ -1,6 +1,7 @@
 package io.quorate.discovery;
 
 import io.quorate.discovery.ServiceSnapshot.Instance;
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.internal.UserCode;
 import io.quorate.recipe.RecipeContext;
@@ -191,7 +192,7 @@ final class Peers {
                             + " those that answer are still called for up to {}",
                     missing,
                     what,
-                    KEPT);
+                    Durations.format(KEPT));
         } else if (keepsMissing && !most) {
             all.values().removeIf(Peer::isMissing);
         }
@@ -302,7 +303,7 @@ final class Peers {
                 "{} gets no calls of {} for {}, after {} consecutive failures: {}",
                 peer,
                 what,
-                time,
+                Durations.format(time),
                 consecutive,
                 UserCode.readable(failure).toString());
     }

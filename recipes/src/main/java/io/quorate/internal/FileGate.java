@@ -63,7 +63,10 @@ public final class FileGate {
             timer.accept(timeout, () -> {
                 close();
                 if (ended.complete(null)) {
-                    log.warn("The {} closed although an access to its file has not ended within {}", owner, timeout);
+                    log.warn(
+                            "The {} closed although an access to its file has not ended within {}",
+                            owner,
+                            Durations.format(timeout));
                 }
             });
         }

@@ -1,5 +1,6 @@
 package io.quorate.job;
 
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.leader.Leadership;
@@ -96,7 +97,12 @@ final class Execution {
 
     private void retryLater(Throwable cause) {
         Duration delay = delays.next();
-        log.warn("Scheduled job '{}' failed in its run of {}, and retries in {}", job.name(), dueAt, delay, cause);
+        log.warn(
+                "Scheduled job '{}' failed in its run of {}, and retries in {}",
+                job.name(),
+                dueAt,
+                Durations.format(delay),
+                cause);
         retriesLeft--;
         retriedFailure = cause;
         timer.set(delay, () -> {

@@ -46,7 +46,7 @@ final class Fingerprints {
         if (schedule instanceof CronSchedule cron) {
             this.identity = SEPARATOR + digest(cron.identity());
         } else {
-            this.identity = schedule instanceof FixedInterval ? SEPARATOR + digest(schedule.toString()) : "";
+            this.identity = schedule instanceof FixedInterval fixed ? SEPARATOR + digest(fixed.identity()) : "";
         }
     }
 

@@ -41,9 +41,13 @@ record FixedInterval(Duration interval) implements Schedule {
         return "every " + interval.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     }
 
-    /** Stored fingerprints contain a digest of this text, so it must not change. */
+    /** Stored fingerprints contain a digest of this string, so it must not change. */
+    String identity() {
+        return "every " + interval;
+    }
+
     @Override
     public String toString() {
-        return "every " + interval;
+        return text();
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.TooLargeException;
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.QueueView;
@@ -202,7 +203,7 @@ final class Candidacy {
             return;
         }
         Duration delay = backoff.next();
-        log.warn("The {} retries in {}: {}", what, delay, failure.getMessage());
+        log.warn("The {} retries in {}: {}", what, Durations.format(delay), failure.getMessage());
         log.debug("The {} could not join its election", what, failure);
         observation.retrying(failure, delay);
         listener.retrying(failure);

@@ -231,7 +231,11 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     /** Stops waiting for a task that ignores the request to stop. Its guard and token keep it from doing harm. */
     private void abandon(Run run) {
         if (!run.isTaskOver) {
-            log.warn("The task of {} did not end within {}; term {} ends anyway", this, closeTimeout, run.term.token());
+            log.warn(
+                    "The task of {} did not end within {}; term {} ends anyway",
+                    this,
+                    Durations.format(closeTimeout),
+                    run.term.token());
             run.failure = new TimeoutExceededException(
                     "stopping the task of " + this + " in term " + run.term.token(),
                     closeTimeout,

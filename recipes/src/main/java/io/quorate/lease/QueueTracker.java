@@ -7,6 +7,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Failures;
 import io.quorate.spi.Listing;
@@ -629,7 +630,7 @@ final class QueueTracker {
                             "{} holds tickets that this session must not read, so it checks every {}"
                                     + " whether they have left; " + "give all users of the queue the same rights",
                             queue,
-                            POLL_INTERVAL);
+                            Durations.format(POLL_INTERVAL));
                 }
                 unreadable = true;
                 listener.othersChanged();

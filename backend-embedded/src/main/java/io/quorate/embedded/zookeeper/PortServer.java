@@ -2,6 +2,7 @@ package io.quorate.embedded.zookeeper;
 
 import io.quorate.embedded.session.Interference;
 import io.quorate.embedded.tree.txn.MalformedDataException;
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -250,7 +251,7 @@ public final class PortServer implements AutoCloseable {
             log.debug("the ZooKeeper port is closed", e);
         } catch (IOException e) {
             // Mostly the process has too many open files. The client waits in the backlog meanwhile.
-            log.warn("the ZooKeeper port accepts no connections for {}: {}", PAUSE, e.getMessage());
+            log.warn("the ZooKeeper port accepts no connections for {}: {}", Durations.format(PAUSE), e.getMessage());
             key.interestOps(0);
             ensemble.submit(() -> ensemble.runAfter(PAUSE, () -> acceptAgain(key)));
         }

@@ -13,6 +13,7 @@ import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.EventLoop;
@@ -457,7 +458,10 @@ final class ExchangeSession implements Session {
             eventLoop.join(closeTimeout);
             io.join(closeTimeout);
         } catch (TimeoutException | ExecutionException e) {
-            log.warn("Session {} could not be closed within {}; the store will expire it", id, closeTimeout);
+            log.warn(
+                    "Session {} could not be closed within {}; the store will expire it",
+                    id,
+                    Durations.format(closeTimeout));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -327,7 +327,7 @@ final class BackupContentTest extends TwoSites {
                 commit -> !commit.guards().isEmpty() && sent.incrementAndGet() == 1,
                 new BackendUnavailableException(BackendUnavailableException.Reason.STORAGE_FULL, "no room", null));
 
-        isRefused(this::restore, "no room", "its entries are incomplete");
+        isRefused(this::restore, "no room", "has its former entries again");
     }
 
     @Test

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tokens rise, and leases end in time, across backends whose revisions are unrelated. */
 final class TransferTokensTest extends TwoSites {
@@ -66,6 +67,22 @@ final class TransferTokensTest extends TwoSites {
 
         assertThat(move().revision()).isBetween(last, last + 100);
         assertThat(target.token(used)).isGreaterThan(last);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/shop", "/shop/nested"})
+    void jumpOfYearsNeedsAConfirmation(String namespace) throws Exception {
+        long forged = Generation.revisionAt(NOW.plus(Duration.ofDays(30 * 365)));
+        source.put(
+                namespace + Generation.KEY,
+                new Generation(Generation.State.ACTIVE, forged, forged, "x", "")
+                        .format()
+                        .utf8());
+        backUp();
+
+        isRefused(() -> restore(options().confirmation(loss -> false)), "years ahead of the clock");
+
+        assertThat(target.data()).isEmpty();
     }
 
     @Test

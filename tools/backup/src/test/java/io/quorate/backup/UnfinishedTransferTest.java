@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Commit;
+import io.quorate.Op;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
@@ -50,6 +51,26 @@ final class UnfinishedTransferTest extends TwoSites {
         assertThatThrownBy(this::move).isSameAs(down);
 
         assertReported(false, "/shop serves", "as it was before");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void targetWithoutRoomGetsItsFormerEntriesBack(boolean hadEntries) throws Exception {
+        backUp();
+        if (hadEntries) {
+            target.put("/shop/former", "kept");
+        }
+        var former = target.data();
+        target.failCommits(
+                commit -> commit.ops().stream()
+                        .anyMatch(
+                                op -> op instanceof Op.Create && op.key().name().equals("key")),
+                new BackendUnavailableException(BackendUnavailableException.Reason.STORAGE_FULL, "full", null));
+
+        isRefused(this::restore, "no room for the backup", "former entries again");
+
+        assertThat(target.serves()).isTrue();
+        assertThat(target.data()).isEqualTo(former);
     }
 
     @Test

@@ -382,7 +382,10 @@ final class ZooKeeperSession implements Session {
             closed.get(closeMillis(), TimeUnit.MILLISECONDS);
             join();
         } catch (TimeoutException e) {
-            log.warn("Session {} could not be closed within {}; the servers will expire it", id(), closeTimeout);
+            log.warn(
+                    "Session {} could not be closed within {}; the servers will expire it",
+                    id(),
+                    BackendText.format(closeTimeout));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {

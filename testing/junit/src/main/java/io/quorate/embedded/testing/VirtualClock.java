@@ -198,6 +198,6 @@ public final class VirtualClock implements InstantSource {
     /** Returns the time of day and the elapsed time. */
     @Override
     public String toString() {
-        return instant() + " (" + elapsed() + ")";
+        return instant() + " (" + BackendText.format(elapsed()) + ")";
     }
 }

@@ -417,6 +417,6 @@ public final class VirtualEnsemble implements AutoCloseable {
     /** Returns the members and the time. */
     @Override
     public String toString() {
-        return "VirtualEnsemble" + describe().members() + " at " + clock.elapsed();
+        return "VirtualEnsemble" + describe().members() + " at " + BackendText.format(clock.elapsed());
     }
 }

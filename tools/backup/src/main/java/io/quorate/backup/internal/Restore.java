@@ -16,6 +16,8 @@ import io.quorate.spi.Export;
 import io.quorate.spi.Generation;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -41,6 +43,9 @@ final class Restore {
     static final int REPORT_INTERVAL = 1000;
     private static final int MAX_ACCESS_LISTS_IN_FLIGHT = 256;
 
+    /** Each restore may put tokens two weeks ahead of the clock. This leaves room for fifty of them. */
+    private static final Duration PLAUSIBLE_LEAD = Duration.ofDays(2 * 365);
+
     private final OpenNamespace target;
     private final BackupOptions options;
     private final Questions questions;
@@ -48,6 +53,9 @@ final class Restore {
 
     /** The different access lists in the file, each mapped to the one copy that stays in memory. */
     private final Map<List<Export.Grant>, List<Export.Grant>> accessLists = new HashMap<>();
+
+    /** The largest token at which a namespace inside the file continues. */
+    private long nestedFloor;
 
     private Optional<Claim> attempted = Optional.empty();
     private long done;
@@ -66,6 +74,11 @@ final class Restore {
         AtomicLong unfit = new AtomicLong();
         AtomicReference<Key> example = new AtomicReference<>(Key.ROOT);
         BackupFile.Content content = file.read((item, isPortable) -> {
+            if (item.entry().key().name().equals(Generation.KEY.name())) {
+                Generation.parse(item.entry().value())
+                        .ifPresent(nested ->
+                                nestedFloor = Math.max(nestedFloor, Math.max(nested.start(), nested.offset())));
+            }
             if (!fits(item.entry())) {
                 unfit.incrementAndGet();
                 example.set(item.entry().key());
@@ -88,6 +101,18 @@ final class Restore {
                 target.support.hasAccessLists() ? 0 : summary.accessLists(),
                 " entries lose their access lists, so that each client of the target can read and change them");
         return content;
+    }
+
+    /** Asks before the files raise tokens further than earlier restores explain, because tokens never fall again. */
+    void confirmTokens(long floor, Instant now) {
+        long largest = Math.max(floor, nestedFloor);
+        if (largest > Math.max(options.tokensAbove(), Generation.revisionAt(now.plus(PLAUSIBLE_LEAD)))) {
+            questions.confirm(
+                    "tokens",
+                    "tokens rise to " + largest
+                            + " for good, which is years ahead of the clock; the backup or the file " + RestoreNote.NAME
+                            + " beside it may be forged");
+        }
     }
 
     private void confirm(String kind, long count, String loss) {

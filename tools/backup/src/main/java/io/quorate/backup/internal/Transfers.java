@@ -1,6 +1,9 @@
 package io.quorate.backup.internal;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Key;
+import io.quorate.OutcomeUnknownException;
+import io.quorate.QuorateException;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.BackupSummary;
 import io.quorate.backup.Backups;
@@ -9,6 +12,7 @@ import io.quorate.backup.Doubt;
 import io.quorate.backup.Progress;
 import io.quorate.backup.RestoreResult;
 import io.quorate.backup.TransferRefusedException;
+import io.quorate.backup.UnfinishedTransfer;
 import io.quorate.internal.Printable;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
@@ -118,6 +122,49 @@ public final class Transfers {
 
     /** See {@link Backups#restore(Path, BackupOptions)}. */
     public RestoreResult restore(Path path, BackupOptions options) throws IOException, InterruptedException {
+        try {
+            return restoreFile(path, options);
+        } catch (OutcomeUnknownException e) {
+            // No backend reports its free room, so this is the one refusal that can follow the deletion.
+            if (!(e.getCause() instanceof BackendUnavailableException refusal)
+                    || refusal.reason() != BackendUnavailableException.Reason.STORAGE_FULL) {
+                throw e;
+            }
+            try {
+                restoreFormerEntries(options);
+            } catch (IOException | QuorateException second) {
+                e.addSuppressed(second);
+                throw e;
+            }
+            String state = "the target is open, and has its former entries again";
+            options.onUnfinished().accept(new UnfinishedTransfer(state, false, Optional.empty()));
+            throw new TransferRefusedException(
+                    "the target has no room for the backup; " + state + ". The cause: " + refusal.getMessage());
+        }
+    }
+
+    /** Opens a target that a failed restore has left closed, with the entries that it had before. */
+    private void restoreFormerEntries(BackupOptions options) throws IOException, InterruptedException {
+        Optional<Path> saved;
+        try (OpenNamespace target = open(backend)) {
+            saved = target.marker().replaced();
+        }
+        if (saved.isEmpty()) {
+            cancelRestore();
+            return;
+        }
+        // The failed restore has asked its questions, and has waited for the clients.
+        BackupOptions.Builder again = BackupOptions.builder()
+                .replace(true)
+                .allow(Doubt.values())
+                .confirmation(loss -> true)
+                .clientsStopped(true)
+                .progress(options.progress());
+        options.clock().ifPresent(again::clock);
+        restoreFile(saved.get(), again.build());
+    }
+
+    private RestoreResult restoreFile(Path path, BackupOptions options) throws IOException, InterruptedException {
         try (FileChannel channel = openFile(path)) {
             BackupFile file = new BackupFile(channel, path.toString());
             Questions questions = new Questions(options);
@@ -174,6 +221,8 @@ public final class Transfers {
         BackupFile.Origin origin = content.origin();
         TargetCheck.Found found = check.run();
         restore.checkCanSave(found);
+        Instant checked = target.now(options);
+        restore.confirmTokens(Math.max(floorAt(checked, origin), note.floorAt(checked)), checked);
         restore.tryAccessLists();
 
         long begun = target.nanos();
