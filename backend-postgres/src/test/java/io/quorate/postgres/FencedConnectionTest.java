@@ -151,7 +151,8 @@ final class FencedConnectionTest extends PoolTest {
     private static List<String> stateOf(Connection connection) throws SQLException {
         String server = SharedDatabase.run(connection, """
                 select name || '=' || setting from pg_settings
-                union all select 'role=' || current_user || '/' || coalesce(current_setting('quorate_fence.role', true), '')
+                union all select 'role=' || current_user || '/'
+                    || coalesce(current_setting('quorate_fence.role', true), '')
                 union all select 'lock=' || objid from pg_locks where pid = pg_backend_pid() and locktype = 'advisory'
                 union all select 'table=' || relname from pg_class where relnamespace = pg_my_temp_schema()
                 union all select 'channel=' || pg_listening_channels()

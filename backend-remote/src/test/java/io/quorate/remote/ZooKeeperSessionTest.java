@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 
-/** What the contract of backends leaves open. */
+/** Checks the behaviour that the contract of backends leaves open. */
 @Timeout(60)
 @Gate
 class ZooKeeperSessionTest {

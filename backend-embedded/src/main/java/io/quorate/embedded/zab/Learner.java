@@ -1,7 +1,7 @@
 package io.quorate.embedded.zab;
 
 /**
- * What a leader knows of one follower, which ZooKeeper calls a learner: how far it has come in joining, and what it has
+ * A leader's record of one follower, which ZooKeeper calls a learner: how far it has come in joining, and what it has
  * acknowledged.
  *
  * <p>The ZAB paper has one set Q of followers. In fact there are four, one for each stage, and each contains the next

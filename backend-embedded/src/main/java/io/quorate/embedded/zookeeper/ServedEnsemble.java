@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the ZooKeeper port needs of the members in this process, and of the <em>loop</em> that runs them one step at a
- * time. The port reads the state and answers its clients on that loop.
+ * The ZooKeeper port's view of the members in this process, and of the <em>loop</em> that runs them one step at a time.
+ * The port reads the state and answers its clients on that loop.
  */
 public interface ServedEnsemble {
 

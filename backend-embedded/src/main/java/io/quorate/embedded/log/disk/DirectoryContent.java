@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What a directory holds, judged by the names of its files. A member and the log tool ask this before they touch a
+ * The content of a directory, judged by the names of its files. A member and the log tool ask this before they touch a
  * directory.
  */
 public enum DirectoryContent {

@@ -1,5 +1,5 @@
 /**
- * What all operations and watches of a session share. They reach it through the {@code SessionContext}.
+ * The parts that all operations and watches of a session share. They reach them through the {@code SessionContext}.
  *
  * <p>Each of them is a {@code PendingOperation}. The {@code Dispatcher} sends them in order, and again after a
  * reconnection. {@code Requests} calls ZooKeeper, {@code Replies} interprets its results, and {@code ServerWatches}

@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What the audit log promises on each backend. */
+/** The promises of the audit log on each backend. */
 public abstract class AuditContract extends RecipeContract {
 
     private static final Key OPERATORS = AuditLog.ROOT.child("operators");

@@ -38,7 +38,7 @@ public final class ImportTrial {
 
     private final Set<String> ofOthers = new HashSet<>();
 
-    /** What the place that is being tried has read from this import, and all names that it has looked up. */
+    /** The keys that the place under trial has read from this import, and all names that it has looked up. */
     private final Set<String> lastReads = new HashSet<>();
 
     private Lookups lastLookups = new Lookups();
