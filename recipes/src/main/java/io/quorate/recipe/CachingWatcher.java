@@ -90,6 +90,12 @@ public class CachingWatcher<T> extends AbstractWatcher<T> {
     }
 
     @Override
+    public boolean isConnected() {
+        // The age becomes zero a moment before the first state is visible, so that a listener never sees it outdated.
+        return latestOrNull() != null && super.isConnected();
+    }
+
+    @Override
     public Subscription onChange(Consumer<? super Change<T>> listener) {
         requireNonNull(listener, "listener");
         ensureOpen();
