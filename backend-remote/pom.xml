@@ -105,6 +105,12 @@
       </activation>
       <dependencies>
         <dependency>
+          <!-- Only orders the build: Maven then starts the embedded backend first, for which most modules wait. -->
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-backup</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>io.quorate</groupId>
           <artifactId>quorate-recipe-tests</artifactId>
           <scope>test</scope>

@@ -152,7 +152,7 @@ interface WatchContract extends ContractWorld {
         Ticket first = enqueue(owner);
         Ticket leaves = enqueue(owner);
         enqueue(owner);
-        RecordedView view = begunWatching(watcher, leaves.key(), Watch.Scope.ENTRY);
+        RecordedView view = watchingKnownTicket(watcher, leaves);
         eventually(() -> view.entries().containsKey(leaves.key()), "the watcher sees the ticket");
         await(owner.dequeue(leaves));
         eventually(() -> view.entries().isEmpty(), "the ticket is seen to be gone");
@@ -162,6 +162,12 @@ interface WatchContract extends ContractWorld {
                 .isIn(
                         new WatchBatch.Change.Removed(leaves.key()),
                         new WatchBatch.Change.Removed(leaves.key(), Optional.of(first.place())));
+    }
+
+    /** Reads a ticket first, as a waiter does. On a server that lags behind, the ticket would otherwise seem gone. */
+    private RecordedView watchingKnownTicket(Session watcher, Ticket ticket) {
+        await(watcher.get(ticket.key(), Read.LATEST));
+        return begunWatching(watcher, ticket.key(), Watch.Scope.ENTRY);
     }
 
     private static Entry existing(RecordedView view, Key key) {
@@ -178,7 +184,7 @@ interface WatchContract extends ContractWorld {
         Session owner = openElsewhere("owner");
         Session watcher = open("watcher");
         Ticket ticket = enqueue(owner);
-        RecordedView view = begunWatching(watcher, ticket.key(), Watch.Scope.ENTRY);
+        RecordedView view = watchingKnownTicket(watcher, ticket);
         eventually(() -> view.entries().keySet().equals(Set.of(ticket.key())), "the watcher sees the ticket");
         await(owner.closeAsync());
         eventually(() -> view.entries().isEmpty(), "the ticket is seen to be gone");
