@@ -127,7 +127,7 @@ interface WatchContract extends ContractWorld {
         Ticket ahead = enqueue(owner);
         Ticket ticket = enqueue(owner);
         RecordedView own = begunWatching(owner, ticket.key(), Watch.Scope.ENTRY);
-        RecordedView view = begunWatching(other, ticket.key(), Watch.Scope.ENTRY);
+        RecordedView view = watchingKnownTicket(other, ticket);
         eventually(() -> view.shows(ticket.key(), "waiting"), "the other session sees the ticket");
         assertThat(existing(view, ticket.key()).owner()).isEqualTo(owner.id());
         assertThat(existing(view, ticket.key()).createRevision()).isEqualTo(ticket.revision());
@@ -200,8 +200,8 @@ interface WatchContract extends ContractWorld {
         Session owner = open("owner");
         Ticket stays = enqueue(owner);
         Ticket leaves = enqueue(owner);
-        RecordedView staying = begunWatching(watcher, stays.key(), Watch.Scope.ENTRY);
-        RecordedView leaving = begunWatching(watcher, leaves.key(), Watch.Scope.ENTRY);
+        RecordedView staying = watchingKnownTicket(watcher, stays);
+        RecordedView leaving = watchingKnownTicket(watcher, leaves);
         suspend(watcher);
         update(owner, stays.key(), "changed");
         await(owner.dequeue(leaves));
