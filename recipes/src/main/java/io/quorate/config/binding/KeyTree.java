@@ -108,7 +108,7 @@ final class KeyTree {
     }
 
     private void report(String hint, ConfigCodec.KeyReport keys) {
-        // A text is unknown if no shape took it. A null or an empty group or list is unknown if none asked for it.
+        // A string is unknown if no shape took it. A null or an empty group or list is unknown if none asked for it.
         if (text == null ? kind != null && children.isEmpty() && !known : !read) {
             keys.unknown(key, "unknown key" + hint);
         } else if (text != null && secret) {
