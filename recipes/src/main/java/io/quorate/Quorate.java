@@ -236,15 +236,12 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
     /**
      * Returns the means to pause, resume or trigger a job that any client has started. This client does not take part.
-     * A pause or a request for a run is stored even if no client has started a job of this name yet, so check the name.
+     * Each change fails with {@link IllegalArgumentException} if no client has ever started a job of this name.
      *
      * @throws SessionClosedException if this client is closed
      */
     public JobControl job(String name) {
-        // A job that is never started uses neither its schedule nor its task.
-        return ScheduledJob.builder(name, after -> Optional.empty())
-                .task(run -> {})
-                .build(this);
+        return JobControl.of(this, name);
     }
 
     /**

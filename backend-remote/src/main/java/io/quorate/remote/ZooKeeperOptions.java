@@ -282,6 +282,7 @@ public final class ZooKeeperOptions {
                 acl(),
                 !(accessControl instanceof AccessControl.Automatic),
                 clientProperties,
+                maxValueBytes,
                 maxRequestBytes,
                 deferSetup,
                 curator,

@@ -1,5 +1,6 @@
 package io.quorate.remote;
 
+import io.quorate.remote.internal.request.Chunks;
 import static io.quorate.remote.ZooKeeperSessionTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -98,6 +99,16 @@ final class ClientPropertiesTest {
         try (ZooKeeperBackend backend = ZooKeeperBackend.create(OPTIONS)) {
             assertThat(backend.capabilities().maxValueBytes()).isEqualTo(300_000);
         }
+    }
+
+    @Test
+    void replyLimitHasRoomForOneReadOfTheLargestValues() {
+        int largest = 1_000_000;
+        ZooKeeperOptions options = OPTIONS.toBuilder().maxValueBytes(largest).build();
+
+        assertThat(Connection.clientConfig(new CuratorSettings(options.forClient()))
+                        .getInt("jute.maxbuffer", 0))
+                .isGreaterThan(Chunks.MOST * largest);
     }
 
     @Test

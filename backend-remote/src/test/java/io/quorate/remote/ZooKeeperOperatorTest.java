@@ -2,6 +2,7 @@ package io.quorate.remote;
 
 import static io.quorate.remote.ZooKeeperSessionTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.AccessDeniedException;
@@ -19,6 +20,7 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
+import io.quorate.spi.TicketName;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.support.Gate;
@@ -86,6 +88,27 @@ final class ZooKeeperOperatorTest {
             assertThat(await(atTheEnd)).isEqualTo(SessionState.CLOSED);
             await(closed);
         }
+    }
+
+    /** To the watch, this looks like a server that lags and applies the creation only after the first read. */
+    @Test
+    void ticketThatAppearsAfterTheFirstReadIsReported() throws Exception {
+        Session session = open(backend(config("lagging")));
+        Key ticket = Key.ROOT.child(new TicketName("x", "0".repeat(32), 0).toString());
+        ZooKeeper raw = raw();
+        CompletableFuture<List<WatchBatch.Change>> changes = new CompletableFuture<>();
+
+        session.watch(ticket, Watch.Scope.ENTRY, (WatchBatch batch) -> {
+            if (batch.initial()) {
+                assertThatCode(() -> raw.create(
+                                "/lagging" + ticket, null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL))
+                        .doesNotThrowAnyException();
+            } else {
+                changes.complete(batch.changes());
+            }
+        });
+
+        assertThat(await(changes)).singleElement().isInstanceOf(WatchBatch.Change.Put.class);
     }
 
     @Test

@@ -170,8 +170,8 @@ public interface CircuitBreaker {
     void transitionTo(State state);
 
     /**
-     * Makes a call, unless the breaker rejects it. A future that it returns counts as a success even if it fails: use
-     * {@link #executeAsync} for such a call.
+     * Makes a call, unless the breaker rejects it. If the call returns a {@link CompletionStage}, it counts when that
+     * stage completes. {@link #executeAsync} also reports a rejection through the future.
      *
      * @return the result of the call
      * @throws CircuitBreakerOpenException if the breaker rejects the call, which is then not made

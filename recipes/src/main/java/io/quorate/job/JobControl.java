@@ -1,15 +1,32 @@
 package io.quorate.job;
 
+import io.quorate.ForAuthors;
 import io.quorate.Incubating;
 import io.quorate.OutcomeUnknownException;
+import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
+import io.quorate.recipe.RecipeHost;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads, pauses, resumes and triggers a {@link ScheduledJob} in the whole cluster. The caller need not run the job
  * itself. Safe for use by many threads.
+ *
+ * <p>A control that was obtained by name refuses to change a job that no instance has ever started: the change fails
+ * with {@link IllegalArgumentException}. To pause a job before its first start, call {@link #pause} on the
+ * {@link ScheduledJob} itself.
  */
 public interface JobControl {
+
+    /**
+     * Returns the control of the job with the given name. Sends nothing to the backend.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    @ForAuthors
+    static JobControl of(RecipeHost host, String name) {
+        return EntryJobControl.byName(host.context(), name);
+    }
 
     /** Returns the name of the job. */
     String name();

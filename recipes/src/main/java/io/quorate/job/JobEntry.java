@@ -11,15 +11,11 @@ import io.quorate.internal.EscapingLogger;
 import io.quorate.internal.UserCode;
 import io.quorate.job.DueTimes.Decision;
 import io.quorate.job.JobSnapshot.Outcome;
-import io.quorate.job.JobSnapshot.Pause;
 import io.quorate.job.JobSnapshot.Run;
-import io.quorate.recipe.AuditLog;
-import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Update;
-import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import java.time.Instant;
 import java.util.Optional;
@@ -104,14 +100,6 @@ final class JobEntry {
         return started != null && known ? started.current() : SeenEntry.NOTHING;
     }
 
-    /** Reads what users see of the job. */
-    CompletableFuture<JobSnapshot> view() {
-        return context.call(session -> session.get(key, Read.SYNCED)
-                .thenApply(found -> found.flatMap(
-                                entry -> JobRecord.of(entry).map(record -> record.snapshot(entry.modRevision())))
-                        .orElse(JobProjection.NOTHING)));
-    }
-
     // ---- changing
 
     /** A decision, and the record on which it was made. */
@@ -162,38 +150,12 @@ final class JobEntry {
 
     /** Changes a record that has begun, without a guard. The job's serial executor decides. */
     CompletableFuture<Decision> amend(UnaryOperator<JobRecord> change) {
-        return update(serialExecutor, record -> record.hasBegun() ? change.apply(record) : record, Change::toUpdate);
-    }
-
-    /** Changes the record for a user, whose thread may wait for that. Nothing depends on the callback executor. */
-    CompletableFuture<Decision> change(UnaryOperator<JobRecord> change) {
-        return update(Runnable::run, change, decided -> decided.toUpdate().recordedAs(action(decided)));
-    }
-
-    /** A user either changes the pause, or requests a run. */
-    private AuditedAction action(Change change) {
-        AuditLog audit = context.auditLog();
-        Optional<Pause> before = change.before().pause();
-        Optional<Pause> after = change.decision().record().pause();
-        if (after.equals(before)) {
-            return audit.routineAction("job run", name);
-        }
-        return after.map(pause -> audit.action("job pause", name).because(pause.reason()))
-                .orElseGet(() -> audit.action("job resume", name))
-                .replacing(before.map(pause -> "paused by " + pause.by() + ": " + pause.reason())
-                        .orElse("not paused"));
-    }
-
-    private CompletableFuture<Decision> update(
-            Executor executor, UnaryOperator<JobRecord> change, Function<Change, Update<Change>> toUpdate) {
-        CompletableFuture<Change> update = Update.run(context, key, executor, entry -> {
-            JobRecord before = recordOf(entry);
-            return toUpdate.apply(new Change(before, Decision.of(change.apply(before))));
-        });
-        CompletableFuture<Decision> result = update.thenApply(this::report);
-        // A user who has stopped waiting stops further attempts.
-        result.whenComplete((decision, failure) -> update.cancel(false));
-        return result;
+        return Update.run(context, key, serialExecutor, entry -> {
+                    JobRecord before = recordOf(entry);
+                    JobRecord after = before.hasBegun() ? change.apply(before) : before;
+                    return new Change(before, Decision.of(after)).toUpdate();
+                })
+                .thenApply(this::report);
     }
 
     private static JobRecord recordOf(Optional<Entry> entry) {

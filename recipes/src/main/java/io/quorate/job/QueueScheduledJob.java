@@ -2,10 +2,7 @@ package io.quorate.job;
 
 import io.quorate.Key;
 import io.quorate.QuorateListener;
-import io.quorate.SessionClosedException;
 import io.quorate.internal.EscapingLogger;
-import io.quorate.internal.UserCode;
-import io.quorate.job.JobSnapshot.Pause;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.Leadership;
 import io.quorate.recipe.Recipe;
@@ -13,22 +10,19 @@ import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeState;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Implements {@link ScheduledJob} on a leader election. Each leadership (a <i>term</i>) runs a {@link JobTerm}, which
  * claims one due time in the job's stored entry and runs the user's task. Between terms, the {@link Standby} keeps that
- * entry up to date. Pausing, resuming and requesting a run are changes of the same entry.
+ * entry up to date. {@link EntryJobControl} pauses, resumes and requests a run by changing the same entry.
  *
  * <p>The <i>job's serial executor</i> is {@link #callbacks()}, not {@link #serialExecutor()}. Most steps call the
  * user's schedule or clock, which must not run on the event loop. Any thread may call the public methods.
@@ -45,6 +39,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
     private final Job job;
     private final LeaderElection election;
     private final Standby standby;
+    private final JobControl control;
     private final AtomicBoolean isStarted = new AtomicBoolean();
 
     /** The term of this instance, or its last one. Confined to the job's serial executor. */
@@ -73,6 +68,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
                 executor,
                 task,
                 new Health());
+        this.control = new EntryJobControl(context, name, settings.clock(), this::ensureOpen, () -> true);
         this.standby = new Standby(job, () -> term != null && term.isActive());
         this.election = LeaderElection.builder(name)
                 .partOf(KIND, queue)
@@ -117,6 +113,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
     public void start() {
         ensureOpen();
         if (isStarted.compareAndSet(false, true)) {
+            StartedJobs.of(job.context()).add(this, job.entry().key());
             noteStart();
             begin();
         }
@@ -168,97 +165,47 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     @Override
     public JobSnapshot view() throws InterruptedException {
-        return job.context().await("reading the state of " + this, job.entry()::view);
+        return control.view();
     }
 
     @Override
     public CompletableFuture<JobSnapshot> viewAsync() {
-        return job.context().onCallbackExecutor(job.entry().view());
+        return control.viewAsync();
     }
 
     @Override
     public void runNow() throws InterruptedException {
-        change(requesting(job.now()), "the request for a run of " + this);
+        control.runNow();
     }
 
     @Override
     public CompletableFuture<Void> runNowAsync() {
-        return changeAsync(this::requesting);
-    }
-
-    private UnaryOperator<JobRecord> requesting(Instant now) {
-        return record -> record.requestedAt().isPresent() ? record : record.withRequest(Optional.of(now));
+        return control.runNowAsync();
     }
 
     @Override
     public void pause(String reason) throws InterruptedException {
-        change(pausing(reason, job.now()), "pausing " + this);
+        control.pause(reason);
     }
 
     @Override
     public CompletableFuture<Void> pauseAsync(String reason) {
-        return changeAsync(now -> pausing(reason, now));
-    }
-
-    private UnaryOperator<JobRecord> pausing(String reason, Instant now) {
-        Pause pause = new Pause(reason, job.instance(), now);
-        return record -> record.withPause(Optional.of(pause));
+        return control.pauseAsync(reason);
     }
 
     @Override
     public void resume() throws InterruptedException {
-        change(resuming(job.now()), "resuming " + this);
+        control.resume();
     }
 
     @Override
     public CompletableFuture<Void> resumeAsync() {
-        return changeAsync(this::resuming);
-    }
-
-    private UnaryOperator<JobRecord> resuming(Instant now) {
-        return record -> resumed(record, now);
-    }
-
-    private static JobRecord resumed(JobRecord record, Instant now) {
-        if (record.pause().isEmpty()) {
-            return record;
-        }
-        JobRecord next = record.withPause(Optional.empty());
-        if (!record.hasBegun()) {
-            return next;
-        }
-        return now.isAfter(record.decidedUntil()) ? next.resumed(now) : next;
-    }
-
-    private void change(UnaryOperator<JobRecord> change, String subject) throws InterruptedException {
-        ensureOpen();
-        job.context()
-                .awaitChange(
-                        subject,
-                        "check the job's state before retrying",
-                        () -> job.entry().change(change));
-    }
-
-    /** Reads the user's clock on the caller's thread, because the change runs on the event loop. */
-    private CompletableFuture<Void> changeAsync(Function<Instant, UnaryOperator<JobRecord>> changeAt) {
-        Instant now;
-        try {
-            now = job.now();
-        } catch (Throwable e) {
-            return CompletableFuture.failedFuture(UserCode.readable(e));
-        }
-        // An invalid argument throws here instead of failing the future.
-        UnaryOperator<JobRecord> change = changeAt.apply(now);
-        try {
-            ensureOpen();
-        } catch (SessionClosedException | IllegalStateException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-        return job.context().completionOf(job.entry().change(change));
+        return control.resumeAsync();
     }
 
     @Override
     protected CompletableFuture<?> onClose() {
+        StartedJobs.of(job.context()).remove(this);
         CompletableFuture<Void> closed = election.closeAsync();
         job.serialExecutor().execute(() -> {
             standby.close();

@@ -124,8 +124,10 @@ public interface Acquirable<L extends LockLease> {
 
     /**
      * Acquires a lease, calls the task, and releases it, as {@link #run(Duration, Action)} does. Returns the result of
-     * the task. The lease does not cover a future that the task returns: use {@link #runAsync} for that. In Kotlin,
-     * write {@code call<_, Exception>}.
+     * the task. In Kotlin, write {@code call<_, Exception>}.
+     *
+     * @throws IllegalStateException if the task returns a {@link CompletionStage}, which the lease would not cover; use
+     *     {@link #runAsync} for such a task
      */
     default <T extends @Nullable Object, E extends Exception> T call(Duration atMost, Computation<? super L, T, E> task)
             throws E, InterruptedException {

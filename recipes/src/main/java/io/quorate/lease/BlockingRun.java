@@ -2,6 +2,7 @@ package io.quorate.lease;
 
 import io.quorate.OwnershipLostException;
 import io.quorate.Subscription;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,11 @@ final class BlockingRun {
                 throw e;
             }
             ensureNotLost(lease, null);
+            if (value instanceof CompletionStage) {
+                // A completed stage is refused too, so that the mistake shows in the first test.
+                throw new IllegalStateException("the task has returned a future, whose work would continue after the"
+                        + " release of the lease; use runAsync instead of call");
+            }
             return value;
         } finally {
             loss.close();

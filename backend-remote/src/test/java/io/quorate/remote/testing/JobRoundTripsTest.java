@@ -5,22 +5,24 @@ import static io.quorate.remote.testing.MeasuredClients.openQuorate;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.job.testing.ManualClock;
-import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Counts the frames of a run of a scheduled job, on the instance that runs it and on one that waits to lead. */
-@Full
+@Gate
 class JobRoundTripsTest {
 
     private final ManualClock clock = new ManualClock(Instant.parse("2026-01-01T00:00:00Z"));
@@ -53,6 +55,7 @@ class JobRoundTripsTest {
             clock.advance(Duration.ofMinutes(1));
             Run run = take();
             Counts claimed = claiming.stop();
+            delayRelease(proxy, proxyOfNext);
             Recording ending = proxy.startCounting();
             Recording waiting = proxyOfNext.startCounting();
             run.end.complete(null);
@@ -72,6 +75,32 @@ class JobRoundTripsTest {
             assertThat(waited.writes()).as(waited.toString()).isZero();
             assertThat(waited.requests()).as(waited.toString()).isLessThanOrEqualTo(2);
         }
+    }
+
+    /**
+     * Holds the removal of the leader's ticket back until the next instance has read the end of the run. The two race
+     * otherwise. If the removal wins, the next instance decides on the old entry and repeats one refused commit.
+     */
+    private static void delayRelease(ZooKeeperProxy proxy, ZooKeeperProxy proxyOfNext) {
+        CompletableFuture<Frame> read = new CompletableFuture<>();
+        proxyOfNext.observeRequests(request -> {
+            if (namesKeyBelow(request, ScheduledJob.ROOT)) {
+                read.complete(request);
+            }
+        });
+        AtomicBoolean isRecorded = new AtomicBoolean();
+        proxy.observeRequests(request -> {
+            if (namesKeyBelow(request, ScheduledJob.ROOT)) {
+                isRecorded.set(true);
+            } else if (isRecorded.get() && namesKeyBelow(request, ScheduledJob.QUEUES)) {
+                await().until(read::isDone);
+                proxyOfNext.awaitQuiet();
+            }
+        });
+    }
+
+    private static boolean namesKeyBelow(Frame request, Key root) {
+        return request.paths().stream().anyMatch(path -> path.contains(root + "/"));
     }
 
     private ScheduledJob job(Quorate client) {

@@ -186,7 +186,15 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
             end(call, Outcomes.ofFailure(failure, this));
             throw failure;
         }
-        end(call, hasResult ? Outcomes.ofResult(result, this) : Outcome.SUCCESS);
+        if (result instanceof CompletionStage<?> stage) {
+            stage.whenComplete((value, failure) -> end(
+                    call,
+                    failure == null
+                            ? Outcomes.ofResult(value, this)
+                            : Outcomes.ofFailure(Failures.cause(failure), this)));
+        } else {
+            end(call, hasResult ? Outcomes.ofResult(result, this) : Outcome.SUCCESS);
+        }
         return result;
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
@@ -55,5 +56,33 @@ final class JobRequestsTest extends ModelClients {
         await(job.runNowAsync());
 
         assertThat(onEventLoop).containsOnly(false);
+    }
+
+    @Test
+    void changeOfAJobThatNeverStartedIsRefused() {
+        builder.build(open("instance")).start();
+        settle();
+        JobControl misspelt = open("operator").job("reprot");
+
+        for (CompletableFuture<Void> change :
+                List.of(misspelt.pauseAsync("a test"), misspelt.resumeAsync(), misspelt.runNowAsync())) {
+            assertThatThrownBy(() -> await(change))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("reprot");
+        }
+        assertThat(await(misspelt.viewAsync()).revision()).isZero();
+    }
+
+    @Test
+    void clientControlsItsJobBeforeTheJobHasAnEntry() {
+        Quorate client = open("instance");
+        ScheduledJob job = builder.build(client);
+        // No instance leads, so none creates the entry.
+        job.setEligible(false);
+        job.start();
+
+        await(client.job("report").pauseAsync("a test"));
+
+        assertThat(await(job.viewAsync()).pause()).isPresent();
     }
 }

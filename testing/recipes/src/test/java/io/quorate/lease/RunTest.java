@@ -183,6 +183,18 @@ final class RunTest extends ModelClients {
     }
 
     @Test
+    void blockingTaskThatReturnsAFutureIsRefused() {
+        DistributedLock lock = open("a").lock(NAME);
+
+        assertThatThrownBy(() -> lock.call(lease -> CompletableFuture.completedFuture("done")))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("runAsync");
+
+        settle();
+        assertThat(await(lock.tryAcquireAsync())).isPresent();
+    }
+
+    @Test
     void lossInterruptsOnlyTheBlockingTask() {
         Quorate client = open("a");
         AtomicBoolean wasInterrupted = new AtomicBoolean();

@@ -15,6 +15,8 @@ import io.quorate.embedded.EnsembleMemberMXBean;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.inspector.Inspector;
 import io.quorate.inspector.InspectorOptions;
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
 import io.quorate.queue.TaskQueue;
 import io.quorate.support.Gate;
 import java.lang.reflect.Method;
@@ -71,7 +73,10 @@ final class AuditedEntrancesTest {
         open();
         shop.configPublisher("limits").publish(ConfigUpdate.create().set("cart", "1"));
         shop.watchConfig("limits", Limits.class).await(LIMIT);
-        shop.job("report").pause("not yet");
+        ScheduledJob.builder("report", Schedule.every(Duration.ofDays(1)))
+                .task(run -> {})
+                .build(shop)
+                .pause("not yet");
     }
 
     private void open() throws Exception {

@@ -11,7 +11,7 @@ import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.internal.Printable;
-import io.quorate.job.ScheduledJob;
+import io.quorate.job.JobControl;
 import io.quorate.lease.Contender;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
@@ -32,11 +32,6 @@ final class Actions {
 
     /** How long an override holds. After that, the breaker decides again by itself. */
     private static final Duration OVERRIDE = Duration.ofHours(1);
-
-    @FunctionalInterface
-    private interface JobChange {
-        void apply(ScheduledJob job) throws InterruptedException;
-    }
 
     private final Quorate quorate;
 
@@ -90,9 +85,18 @@ final class Actions {
             case "open" -> override(admin, name, ManualOverride.forcedOpen(reason, OVERRIDE));
             case "disable" -> override(admin, name, ManualOverride.disabled(reason, OVERRIDE));
             case "clear" -> clear(admin, name);
-            case "run" -> onJob(admin, name, ScheduledJob::runNow, "asked for a run of " + name);
-            case "pause" -> onJob(admin, name, job -> job.pause(reason), "paused " + name);
-            case "resume" -> onJob(admin, name, ScheduledJob::resume, "resumed " + name);
+            case "run" -> {
+                JobControl.of(admin, name).runNow();
+                yield "asked for a run of " + name;
+            }
+            case "pause" -> {
+                JobControl.of(admin, name).pause(reason);
+                yield "paused " + name;
+            }
+            case "resume" -> {
+                JobControl.of(admin, name).resume();
+                yield "resumed " + name;
+            }
             case "end" -> end(admin, name);
             default -> throw new IllegalArgumentException("there is no such action");
         };
@@ -165,19 +169,6 @@ final class Actions {
                     .flatMap(BreakerSnapshot::override)
                     .map(override -> override.mode() + ": " + override.reason());
         }
-    }
-
-    private static String onJob(Admin admin, String name, JobChange change, String done) throws InterruptedException {
-        // It is not started, and so takes no part in the runs.
-        try (ScheduledJob job = ScheduledJob.builder(name, after -> Optional.empty())
-                .task(run -> {})
-                .build(admin)) {
-            if (job.view().revision() == 0) {
-                throw new IllegalArgumentException("no instance has ever started a job " + name);
-            }
-            change.apply(job);
-        }
-        return done;
     }
 
     private String end(Admin admin, String session) throws InterruptedException {

@@ -12,6 +12,8 @@ import io.quorate.config.ConfigWatcher;
 import io.quorate.config.Rollout;
 import io.quorate.config.jackson.Jackson3Codec;
 import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
@@ -537,7 +539,10 @@ final class InspectorPageTest {
             var exports = pod.semaphore("exports/3f2b8c1e9a7d4e6fb5c0a1d2e3f4a5b6c7d8e9f0");
             exports.setPermits(2);
             exports.acquire();
-            pod.job(exports.name()).pause("the printer is empty");
+            ScheduledJob.builder(exports.name(), Schedule.every(Duration.ofDays(1)))
+                    .task(run -> {})
+                    .build(pod)
+                    .pause("the printer is empty");
             resize(1280, 720, "light");
             browser.get(inspector.operatorUri().toString());
             for (WebElement link : browser.findElements(By.cssSelector(".sections a"))) {

@@ -487,7 +487,10 @@ final class InspectorTest {
 
     @Test
     void unconfirmedActionMayHaveHappened() throws Exception {
-        ana.job("report").pause("creates the job");
+        ScheduledJob.builder("report", Schedule.every(Duration.ofDays(1)))
+                .task(run -> {})
+                .build(ana)
+                .pause("creates the job");
         // The reply to each change is lost.
         Backend backend = observed((call, result) -> call.startsWith("commit") ? new CompletableFuture<>() : result);
         Quorate.Builder impatient = Quorate.builder().operationTimeout(Duration.ofMillis(100));

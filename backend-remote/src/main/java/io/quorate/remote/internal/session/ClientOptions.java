@@ -26,6 +26,7 @@ public record ClientOptions(
         List<ACL> acl,
         boolean hasOwnAcl,
         Map<String, String> clientProperties,
+        int maxValueBytes,
         int maxRequestBytes,
         boolean deferSetup,
         @Nullable Supplier<CuratorFrameworkFactory.Builder> curator,

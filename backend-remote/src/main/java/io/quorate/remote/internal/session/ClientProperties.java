@@ -17,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class ClientProperties extends ZKClientConfig {
 
     /**
-     * The client accepts replies of at least this size. ZooKeeper's default of 1 MiB is meant for single nodes. Reads
-     * of many nodes stay below this limit by their number of nodes, see {@link Chunks}.
+     * The client accepts replies of at least this size. ZooKeeper's default of 1 MiB is meant for single nodes.
      */
-    private static final int MAX_REPLY_BYTES = 320 * 1024 * 1024;
+    private static final int MIN_REPLY_LIMIT = 320 * 1024 * 1024;
+
+    /** More than the bytes that a reply needs for one node beside its value. */
+    private static final int NODE_OVERHEAD = 256;
 
     private final ZKClientConfig given;
     private final Map<String, String> overrides;
@@ -42,9 +44,15 @@ public final class ClientProperties extends ZKClientConfig {
             overrides.put(ENABLE_CLIENT_SASL_KEY, "false");
         }
         // With a lower limit, the client would close the connection at a larger reply, and the read would never end.
-        overrides.put(JUTE_MAXBUFFER, Integer.toString(Math.max(MAX_REPLY_BYTES, getInt(JUTE_MAXBUFFER, 0))));
+        overrides.put(JUTE_MAXBUFFER, Integer.toString(Math.max(replyLimit(options), getInt(JUTE_MAXBUFFER, 0))));
         // The adapter's watches outlast a reconnection.
         overrides.put(DISABLE_AUTO_WATCH_RESET, "false");
+    }
+
+    /** Returns a limit with room for the largest read: {@value Chunks#MOST} nodes that all have the largest value. */
+    private static int replyLimit(ClientOptions options) {
+        long largestRead = Chunks.MOST * ((long) options.maxValueBytes() + NODE_OVERHEAD);
+        return (int) Math.min(Integer.MAX_VALUE, Math.max(MIN_REPLY_LIMIT, largestRead));
     }
 
     private boolean mayLogIn(ClientOptions options) {

@@ -85,6 +85,7 @@ final class TicketWatch extends ServedWatch {
     }
 
     private void answered(Code code, byte @Nullable [] data, Stat stat, long barrier) {
+        boolean isFirstAnswer = !isInitialDelivered();
         if (code == Code.OK) {
             context.stripes().observed(path, stat.getMzxid(), stat.getVersion());
             boolean isNew = known != stat.getMzxid();
@@ -102,5 +103,11 @@ final class TicketWatch extends ServedWatch {
             return;
         }
         settled();
+        if (code == Code.NONODE && isFirstAnswer && !done) {
+            // A server that lags may not have the ticket yet, and the read has left no watch for its creation. A waiter
+            // has seen the ticket before, so it has closed this watch by now and sends no second read.
+            context.watches().unsettled(this);
+            read(context.renewal().barrier(context.renewal().mark()));
+        }
     }
 }

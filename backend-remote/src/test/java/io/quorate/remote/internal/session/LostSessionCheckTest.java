@@ -62,6 +62,7 @@ final class LostSessionCheckTest {
                 false,
                 Map.of(),
                 1,
+                1,
                 false,
                 null,
                 Ticker.system());

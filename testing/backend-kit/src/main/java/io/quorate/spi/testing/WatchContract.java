@@ -127,7 +127,7 @@ interface WatchContract extends ContractWorld {
         Ticket ahead = enqueue(owner);
         Ticket ticket = enqueue(owner);
         RecordedView own = begunWatching(owner, ticket.key(), Watch.Scope.ENTRY);
-        RecordedView view = watchingKnownTicket(other, ticket);
+        RecordedView view = begunWatching(other, ticket.key(), Watch.Scope.ENTRY);
         eventually(() -> view.shows(ticket.key(), "waiting"), "the other session sees the ticket");
         assertThat(existing(view, ticket.key()).owner()).isEqualTo(owner.id());
         assertThat(existing(view, ticket.key()).createRevision()).isEqualTo(ticket.revision());
@@ -152,7 +152,7 @@ interface WatchContract extends ContractWorld {
         Ticket first = enqueue(owner);
         Ticket leaves = enqueue(owner);
         enqueue(owner);
-        RecordedView view = watchingKnownTicket(watcher, leaves);
+        RecordedView view = begunWatching(watcher, leaves.key(), Watch.Scope.ENTRY);
         eventually(() -> view.entries().containsKey(leaves.key()), "the watcher sees the ticket");
         await(owner.dequeue(leaves));
         eventually(() -> view.entries().isEmpty(), "the ticket is seen to be gone");
@@ -162,12 +162,6 @@ interface WatchContract extends ContractWorld {
                 .isIn(
                         new WatchBatch.Change.Removed(leaves.key()),
                         new WatchBatch.Change.Removed(leaves.key(), Optional.of(first.place())));
-    }
-
-    /** Reads a ticket first, as a waiter does. On a server that lags behind, the ticket would otherwise seem gone. */
-    private RecordedView watchingKnownTicket(Session watcher, Ticket ticket) {
-        await(watcher.get(ticket.key(), Read.LATEST));
-        return begunWatching(watcher, ticket.key(), Watch.Scope.ENTRY);
     }
 
     private static Entry existing(RecordedView view, Key key) {
@@ -184,7 +178,7 @@ interface WatchContract extends ContractWorld {
         Session owner = openElsewhere("owner");
         Session watcher = open("watcher");
         Ticket ticket = enqueue(owner);
-        RecordedView view = watchingKnownTicket(watcher, ticket);
+        RecordedView view = begunWatching(watcher, ticket.key(), Watch.Scope.ENTRY);
         eventually(() -> view.entries().keySet().equals(Set.of(ticket.key())), "the watcher sees the ticket");
         await(owner.closeAsync());
         eventually(() -> view.entries().isEmpty(), "the ticket is seen to be gone");
@@ -200,8 +194,8 @@ interface WatchContract extends ContractWorld {
         Session owner = open("owner");
         Ticket stays = enqueue(owner);
         Ticket leaves = enqueue(owner);
-        RecordedView staying = watchingKnownTicket(watcher, stays);
-        RecordedView leaving = watchingKnownTicket(watcher, leaves);
+        RecordedView staying = begunWatching(watcher, stays.key(), Watch.Scope.ENTRY);
+        RecordedView leaving = begunWatching(watcher, leaves.key(), Watch.Scope.ENTRY);
         suspend(watcher);
         update(owner, stays.key(), "changed");
         await(owner.dequeue(leaves));

@@ -16,6 +16,8 @@ import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.job.JobControl;
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Contender;
 import io.quorate.queue.TaskQueue;
 import io.quorate.recipe.AuditLog;
@@ -24,6 +26,7 @@ import io.quorate.spi.Session;
 import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.AlteredBackend;
 import io.quorate.testing.RecipeContract;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -192,7 +195,9 @@ public abstract class AuditContract extends RecipeContract {
 
     private void doRoutineWork(Quorate client) {
         await(client.configPublisher("shop").publishAsync(ConfigUpdate.create().set("limit", "1")));
-        JobControl job = client.job("report");
+        JobControl job = ScheduledJob.builder("report", Schedule.every(Duration.ofDays(1)))
+                .task(run -> {})
+                .build(client);
         await(job.runNowAsync());
         await(client.semaphore("pool").setPermitsAsync(3));
         holder(client, "orders");

@@ -102,7 +102,7 @@ final class SampleCalls {
                                 ? (Object) true
                                 : result == long.class ? (Object) 1L : (Object) 1;
                     }
-                    return result.isAssignableFrom(CompletableFuture.class)
+                    return result != Object.class && result.isAssignableFrom(CompletableFuture.class)
                             ? CompletableFuture.completedFuture(null)
                             : null;
                 });

@@ -77,6 +77,7 @@ final class CancelledCallsTest extends BreakerModel {
                                     throw failure;
                                 })))
                                 .isSameAs(failure)),
+                way("future of execute: " + failure, breaker -> breaker.execute(() -> failedFuture(failure))),
                 way("executeAsync: " + failure, breaker -> breaker.executeAsync(() -> failedFuture(failure))),
                 way(
                         "onError: " + failure,

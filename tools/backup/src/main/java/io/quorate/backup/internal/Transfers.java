@@ -222,12 +222,13 @@ public final class Transfers {
         TargetCheck.Found found = check.run();
         restore.checkCanSave(found);
         Instant checked = target.now(options);
-        restore.confirmTokens(Math.max(floorAt(checked, origin), note.floorAt(checked)), checked);
+        restore.confirmTokens(floorAt(checked, origin, note), checked);
         restore.tryAccessLists();
 
         long begun = target.nanos();
+        // The operator may have taken minutes to confirm, so the floor follows from a new reading of the clock.
         Instant now = target.now(options);
-        long floor = Math.max(options.tokensAbove(), Math.max(floorAt(now, origin), note.floorAt(now)));
+        long floor = Math.max(options.tokensAbove(), floorAt(now, origin, note));
         String subject = "backup " + content.summary().id() + " of " + origin.namespace() + " from " + origin.takenAt();
         Rollback.Work<RestoreResult> writes = () -> {
             Claim claim = restore.claim(found, floor, content.summary().id(), target.action("restore begin", subject));
@@ -280,13 +281,13 @@ public final class Transfers {
     }
 
     /** Returns a revision above all that the backup's source has handed out by now, and above earlier restores. */
-    private static long floorAt(Instant now, BackupFile.Origin origin) {
+    private static long floorAt(Instant now, BackupFile.Origin origin, RestoreNote note) {
         if (now.plus(CLOCK_TOLERANCE).isBefore(origin.takenAt())) {
             throw new TransferRefusedException("the clock of this machine shows " + now + ", but the backup is from "
                     + origin.takenAt() + "; tokens continue from the clock, so correct it first");
         }
         long reached = origin.revision() + origin.leap() + Generation.revisionsBetween(origin.takenAt(), now);
-        return Math.max(reached, Generation.revisionAt(now));
+        return Math.max(Math.max(reached, Generation.revisionAt(now)), note.floorAt(now));
     }
 
     private static void waitForOldSessions(OpenNamespace target, Duration time, long begun, BackupOptions options)

@@ -61,7 +61,7 @@ public final class AuditCommand extends Subcommand implements Callable<Integer> 
             throw new IllegalArgumentException("--limit must be at least 1, but is " + limit);
         }
         try (Quorate quorate = parent.open()) {
-            List<AuditRecord> records = quorate.admin().auditLogAsync().join().stream()
+            List<AuditRecord> records = quorate.admin().auditLog().stream()
                     .filter(record -> !record.time().isBefore(since))
                     .toList();
             parent.output().rows(records.stream().limit(limit).map(this::row).toList());

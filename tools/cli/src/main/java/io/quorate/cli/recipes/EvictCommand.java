@@ -40,7 +40,7 @@ public final class EvictCommand extends Subcommand implements Callable<Integer> 
                     .filter(contender -> contender.token() == token)
                     .toList();
             parent.notices().changing("who", name);
-            if (found.isEmpty() || !quorate.admin().evictAsync(found.get(0)).join()) {
+            if (found.isEmpty() || !quorate.admin().evict(found.get(0))) {
                 throw new IllegalArgumentException("no client has token " + token + " for '" + name
                         + "'; see quorate who" + Names.hint(name, Names.ofQueues(quorate)));
             }

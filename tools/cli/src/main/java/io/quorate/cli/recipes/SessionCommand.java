@@ -39,7 +39,7 @@ public final class SessionCommand extends Subcommand.Group {
                     .orElseThrow(() -> new IllegalArgumentException(
                             "no session " + id + " owns an entry in this namespace; see quorate session list"));
             parent.notices().changing("session", "list");
-            quorate.admin().endSessionAsync(session.id()).join();
+            quorate.admin().endSession(session.id());
             parent.output().line("ended the session of " + session.owner().orElse("an unknown client"), row(session));
             parent.notices()
                     .changed("it owned " + session.entries().size() + " entries, such as "
@@ -48,8 +48,8 @@ public final class SessionCommand extends Subcommand.Group {
         }
     }
 
-    private static List<OpenSession> others(Quorate quorate) {
-        List<OpenSession> all = quorate.admin().sessionsAsync().join();
+    private static List<OpenSession> others(Quorate quorate) throws InterruptedException {
+        List<OpenSession> all = quorate.admin().sessions();
         SessionId own = quorate.context().session().join().id();
         return all.stream().filter(session -> !session.id().equals(own)).toList();
     }

@@ -26,7 +26,7 @@ public final class MembersCommand extends Subcommand implements Callable<Integer
     private MemberConfig config = new MemberConfig();
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         BackendView view = describe();
         Map<String, Object> item = new LinkedHashMap<>();
         view.cluster().ifPresent(name -> item.put("cluster", name));
@@ -38,12 +38,12 @@ public final class MembersCommand extends Subcommand implements Callable<Integer
     }
 
     /** Opens no session, because the answer matters most while there is no quorum. */
-    private BackendView describe() throws IOException {
+    private BackendView describe() throws IOException, InterruptedException {
         if (config.hasFile() || (!parent.hasUri() && config.isGiven(parent.environment()))) {
             return config.connect(parent).describe();
         }
         try (Quorate quorate = parent.openLazily()) {
-            return quorate.admin().describeAsync().join();
+            return quorate.admin().describe();
         }
     }
 
