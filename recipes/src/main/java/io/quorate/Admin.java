@@ -325,6 +325,7 @@ public final class Admin implements RecipeHost {
             case LATCH -> throw hasOwnCall(kind, "DistributedCountDownLatch.reset");
             case CIRCUIT_BREAKER -> throw hasOwnCall(kind, "CircuitBreaker.clearOverride");
         };
+        // How long a user of the name may be outside the queue at the first root. Null if no data depends on a queue.
         Duration rejoinTime = switch (kind) {
             // An instance leaves the queue for about 100 ms after each run.
             case JOB -> Duration.ofMillis(500);

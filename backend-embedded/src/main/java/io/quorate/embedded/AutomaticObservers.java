@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 
 /**
  * Adds and removes observers (members without a vote) automatically if all members share an {@link AddressPattern}, as
- * the pods of a StatefulSet do. A member whose id is above the number of voters asks to be added for as long as it does
- * not serve. The leader removes an observer that stays away. Neither can change the quorum. The leader refuses a member
- * that an operator has removed.
+ * the pods of a StatefulSet do. The ids 1 to {@code pattern.voters()} are the voters. A member with a larger id asks to
+ * be added for as long as it does not serve. The leader removes an observer that stays away. Neither can change the
+ * quorum. The leader refuses a member that an operator has removed.
  *
  * <p>The member's loop calls {@code tick}, which acts once per election timeout (a <i>round</i>). Asking blocks, so a
  * network thread runs {@link #askVoters}, and reports through the atomic and the volatile field.
@@ -48,7 +48,10 @@ final class AutomaticObservers {
     private final Map<Integer, Long> absences = new HashMap<>();
 
     private long ticks;
+
+    /** How many requests in a row a voter has accepted since this member last served. */
     private final AtomicInteger acceptedInVain = new AtomicInteger();
+
     private volatile Optional<String> refusal = Optional.empty();
 
     AutomaticObservers(MemberOptions config, AddressPattern pattern) {

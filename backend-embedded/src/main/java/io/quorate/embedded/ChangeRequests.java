@@ -18,6 +18,10 @@ import org.slf4j.Logger;
  * Asks the leader to change the members of the ensemble. It repeats each request until the committed list has the
  * result, because a request is lost if the leader changes. The ensemble's loop calls {@link #update}; any thread may
  * add a request, or fail all of them. Only the loop changes the fields of a pending request.
+ *
+ * <p>Adding a voter takes two steps. The change is <i>begun</i> when the list has the member without a vote, and
+ * <i>complete</i> when it has caught up and votes. All other changes are complete as soon as they are begun. A member
+ * is <i>excluded</i> while the leader does not let it follow.
  */
 final class ChangeRequests {
 
@@ -194,6 +198,7 @@ final class ChangeRequests {
         }
     }
 
+    /** Starts the audit record once, and only if this request has asked the leader for the change. */
     private static void record(Pending request, MemberChange change) {
         MemberList before = request.before;
         Recorder recorder = request.asked.recorder();

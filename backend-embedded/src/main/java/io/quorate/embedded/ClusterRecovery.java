@@ -151,6 +151,9 @@ public final class ClusterRecovery implements AutoCloseable {
         }
     }
 
+    /**
+     * Throws unless the options allow the doubt. Remembers an allowed one, so that a second check does not ask again.
+     */
     private void raise(BackupOptions options, Doubt doubt, String finding) {
         if (!accepted.contains(doubt)) {
             options.checkAllowed(doubt, finding);
@@ -206,9 +209,10 @@ public final class ClusterRecovery implements AutoCloseable {
     }
 
     /**
-     * Returns an index above all that the old cluster can have reached. Indexes are assumed to grow no faster than
-     * {@link Generation} converts time. So it takes the larger of two bounds: the clock, and the survivor's revision
-     * plus the time since its last write, in which lost members may have continued.
+     * Returns a log index above all that the old cluster can have reached. Revisions and tokens come from indexes.
+     * {@link Generation} counts a million for each second since 2026, and no cluster commits that fast. So it takes the
+     * larger of two bounds: the clock, and the survivor's revision plus the time since its last write, in which lost
+     * members may have continued.
      */
     private long firstIndexAt(Instant now) {
         Instant lastWrite = lastWrite().orElse(now);

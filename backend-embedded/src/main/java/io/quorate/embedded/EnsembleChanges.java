@@ -20,6 +20,7 @@ import org.slf4j.Logger;
  * {@link ChangeRequests}, which asks the leader. {@link EnsembleMember} and remote commands call it. Thread-safe.
  *
  * @param log gets each request, with its requester and its result
+ * @param membership knows the committed list of members, and has the queue of requests
  * @param eventLoops opens an event loop for each change, or fails if the member is closed
  */
 record EnsembleChanges(
@@ -46,6 +47,7 @@ record EnsembleChanges(
     CompletableFuture<Void> add(MemberChange.Kind kind, int id, String address, String identity, String requester) {
         boolean isKnown = config.members().containsKey(id)
                 || membership.known().members().members().containsKey(id);
+        // An empty address for a known member means: keep the recorded address and identity.
         MemberChange wanted =
                 new MemberChange(kind, id, address.isEmpty() && isKnown ? "" : checked(id, address), identity);
         ChangeRequests.Request request = new ChangeRequests.Request(
@@ -54,6 +56,10 @@ record EnsembleChanges(
         return membership.changes.add(request, eventLoops.get());
     }
 
+    /**
+     * Validates the id and the address. An empty address stands for the one from the shared address pattern, if that
+     * lets the member join as an observer (it is <i>invited</i>).
+     */
     private String checked(int id, String address) {
         PeerAddress invited = config.invited().get(id);
         PeerAddress parsed = address.isEmpty() && invited != null ? invited : PeerAddress.parse(address);
@@ -129,6 +135,7 @@ record EnsembleChanges(
         if (!members.members().containsKey(id)) {
             throw new IllegalArgumentException("there is no member " + id + "; the members are " + members);
         }
+        // Unlike REMOVE, BAN keeps the member from joining again by itself.
         MemberChange change = new MemberChange(MemberChange.Kind.BAN, id, "", "");
         return membership.changes.add(
                 ChangeRequests.Request.of(log, text(change, requester), change)

@@ -104,6 +104,10 @@ final class EnsembleStatus extends Host.Supervisor {
         return options.members() - halted < quorum() || DataDirectoryException.isMistake(failure);
     }
 
+    /**
+     * Fails the start if no quorum may vote. A member that has lost its data does not vote until a leader has sent it
+     * everything, so no leader could ever be elected.
+     */
     private void checkForLostData(List<Member> running) {
         List<Integer> lost = running.stream()
                 .filter(member -> !member.mayVote())

@@ -26,7 +26,13 @@ record MemberCommands(MemberOptions config, MemberSupervisor supervisor, Ensembl
     /** The words of a change: action, id, address, timeout, and perhaps an identity, which may contain spaces. */
     private static final int WORDS = 5;
 
-    /** Runs on a network thread, and blocks until the change is complete or its time is over. */
+    /**
+     * Runs on a network thread, and blocks until the change is complete or its time is over.
+     *
+     * @param member the member whose credentials the caller has shown. Any member may ask for a description, but only a
+     *     present or joining voter may ask for a change
+     * @param caller describes the caller for the log
+     */
     @Override
     public String perform(String command, int member, String caller) {
         try {
@@ -62,6 +68,10 @@ record MemberCommands(MemberOptions config, MemberSupervisor supervisor, Ensembl
         return supervisor.known().members().members().containsKey(id);
     }
 
+    /**
+     * Adds the caller as an observer if the address pattern has an observer with its id (it is <i>invited</i>). Returns
+     * the reason of a refusal, in which "it" is this member, or an empty string.
+     */
     private String join(int member, String caller) throws InterruptedException {
         Optional<String> ban = supervisor.known().members().whyBanned(member);
         if (!supervisor.isServing()) {

@@ -30,6 +30,10 @@ import org.slf4j.Logger;
  *
  * <p>The ensemble's loop calls {@link #onRound} and {@link #update}, and owns the plain fields. Any thread may read the
  * volatile ones. The lock guards {@code over}, and wakes the callers of {@link #awaitServing}.
+ *
+ * <p>A member <i>serves</i> while it leads or follows an established leader. After {@code quorate recover} has made a
+ * new cluster from one directory, that cluster has a later <i>generation</i>, which the old members learn from a member
+ * of the new cluster.
  */
 final class MemberSupervisor extends Host.Supervisor {
 
@@ -66,11 +70,25 @@ final class MemberSupervisor extends Host.Supervisor {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition servingChanged = lock.newCondition();
     private volatile boolean serving;
+
+    /**
+     * Whether a rolling update may stop the next member. It turns true when this member serves, has all data and
+     * reaches the voters that the leader reaches (it is <i>settled</i>), and stays true during an election.
+     */
     private volatile boolean ready;
+
+    /** Whether the member has been ready, and has not ended or been excluded since. Needs no quorum. */
     private volatile boolean joined;
+
+    /** Whether the member has stopped or halted. */
     private boolean over;
+
+    /** The ticks since the member last served. */
     private int idleTicks;
+
+    /** The ticks since the member last sent its status to the others. */
     private int ticksSinceReport;
+
     private int leaderlessTicks;
     private List<String> mistakes = List.of();
     // At the last check, how often others had refused this member because another process has its id.
@@ -306,7 +324,10 @@ final class MemberSupervisor extends Host.Supervisor {
         return member.mayVote() || member.logEnd() > 0;
     }
 
-    /** Returns the members. While not serving, it prefers the log's last list, which may not be applied yet. */
+    /**
+     * Returns the members. While not serving, it prefers the last list that the member has learned, which may not be
+     * applied yet. Either list is empty until the log has changed the initial members.
+     */
     private MemberList membersOf(Member member) {
         MemberList applied = member.state().roster().members();
         MemberList list = member.isServing() ? applied : addresses.latest();

@@ -28,6 +28,8 @@ final class PeerTrust {
     private static final Logger log = EscapingLogger.of(EnsembleMember.class);
 
     private final MemberOptions config;
+
+    /** Its {@code key()} is the shared key, or {@code null} with mutual TLS. */
     final PeerSecurity security;
 
     PeerTrust(MemberOptions config, SecureRandom random, LongSupplier wallMillis) {

@@ -169,12 +169,16 @@ final class ScheduledBackups {
         if (written.values() == 0) {
             newestWithData(older).ifPresent(older::remove);
         }
+        // The new backup counts as one of those to keep.
         for (Path old : older.subList(Math.min(older.size(), schedule.keep() - 1), older.size())) {
             Files.deleteIfExists(old);
         }
     }
 
-    /** Refuses each doubt, so that outdated data does not look fresh, unless only some namespaces have moved away. */
+    /**
+     * Handles a doubt, a sign that the backup would mislead. It refuses each one, so that outdated data does not look
+     * fresh, except that a namespace below the root has moved away or is being restored.
+     */
     private boolean accepts(Doubt doubt, String finding) {
         if (doubt != Doubt.CLOSED_PART) {
             throw new TransferRefusedException(

@@ -93,6 +93,10 @@ final class Settings {
         return settings.checked();
     }
 
+    /**
+     * Takes the settings whose names begin with {@code quorate.member.} or {@code QUORATE_MEMBER_}, and the variable
+     * {@code HOSTNAME}. The setting {@code config} names a file with further settings, which do not override these.
+     */
     static Settings of(Map<String, String> all) throws IOException {
         Settings settings = new Settings();
         settings.hostName = all.get("HOSTNAME");

@@ -24,9 +24,12 @@ import org.slf4j.Logger;
 
 /**
  * A connection of a data source, in auto-commit mode and with a deadline for each call in place of the server's
- * timeouts. Closing it restores all settings.
+ * timeouts. Closing it restores all settings. A {@link Watchdog} closes the socket if a call misses its deadline.
  *
  * <p>One thread at a time uses it. Any thread may call {@link #abort()}.
+ *
+ * <p>A <i>pool</i> is the data source's, in this process. A <i>pooler</i>, such as PgBouncer, is a proxy in front of
+ * the server.
  */
 final class BorrowedConnection implements AutoCloseable {
 
@@ -50,7 +53,9 @@ final class BorrowedConnection implements AutoCloseable {
     private final int formerTimeoutMillis;
     private final AtomicBoolean isReturned = new AtomicBoolean();
     private Duration timeout = Duration.ZERO;
+    /** The statements that restore the server's timeouts; null if none were lifted. */
     private @Nullable String restore;
+
     private boolean isDirect;
     private boolean wasKept;
     private volatile @Nullable Future<?> laterClose;
@@ -124,7 +129,10 @@ final class BorrowedConnection implements AutoCloseable {
         return statement;
     }
 
-    /** Returns a statement that the server keeps if it can. Its results are then binary, which large values need. */
+    /**
+     * Returns a statement that the server keeps if it can. The threshold -1 also makes the results binary, which large
+     * values need.
+     */
     PreparedStatement prepareOften(String sql, @Nullable Object... arguments) throws SQLException {
         PreparedStatement statement = prepare(sql, arguments);
         if (isDirect()) {
@@ -146,7 +154,9 @@ final class BorrowedConnection implements AutoCloseable {
         wasKept = true;
     }
 
-    /** Returns whether another user in this backend had the connection before. */
+    /**
+     * Returns whether the backend has kept the connection after an earlier use, instead of returning it to the pool.
+     */
     boolean wasKept() {
         return wasKept;
     }

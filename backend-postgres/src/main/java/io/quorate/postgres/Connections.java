@@ -73,6 +73,7 @@ final class Connections {
     private final Condition answered = lock.newCondition();
     private final List<Request> waiting = new ArrayList<>();
     private final Set<Thread> borrowers = new HashSet<>();
+    /** Idle connections from {@link #keep}. Queries do not take them, so that they remain for a session. */
     private final Deque<BorrowedConnection> kept = new ArrayDeque<>();
     private volatile boolean hasSpare;
     private volatile boolean hasSeenPooler;
@@ -196,7 +197,10 @@ final class Connections {
         }
     }
 
-    /** Gives a connection to a session, else to the request that has borrowed it, else to any other request. */
+    /**
+     * Gives a connection to a session, else to the request that has borrowed it, else to any other request. A query
+     * gets another request's connection only once it wants the spare. Returns whether a request took it.
+     */
     private boolean pass(BorrowedConnection connection, @Nullable Request origin) {
         Request next = waiting.stream()
                 .filter(each -> each.use != Use.QUERY || each == origin || each.wantsSpare)
@@ -233,7 +237,7 @@ final class Connections {
         }
     }
 
-    /** Notes whether the listener has a connection, which it passes to {@link #keep} on demand. */
+    /** Notes whether {@link Notifications} has a connection, which it passes to {@link #keep} on demand. */
     void setHasSpare(boolean has) {
         hasSpare = has;
     }

@@ -17,11 +17,12 @@ import org.slf4j.Logger;
 
 /**
  * Notifies the sessions of a backend when they have changes to fetch. It listens on a connection of its own, or polls
- * if that connection leads through a pooler. That connection is also the backend's <i>spare</i>: it is given up when a
- * session or a query gets none from the data source.
+ * if that connection leads through a pooler such as PgBouncer. That connection is also the backend's <i>spare</i>: it
+ * is given up when a session or a query gets none from the data source.
  *
- * <p>A notification only makes the session ask the server. A lost one delays a change until the session's next renewal,
- * and loses nothing. The thread and its connection exist while the backend has a session. Thread-safe.
+ * <p>The server sends a session's id on this backend's {@code channel}. A notification only makes that session ask the
+ * server. A lost one delays a change until the session's next renewal, and loses nothing. The thread and its connection
+ * exist while the backend has a session. Thread-safe.
  */
 final class Notifications {
 
@@ -39,6 +40,7 @@ final class Notifications {
 
         boolean isWatching();
 
+        /** Returns the revision of the session's last reply. A poll asks for changes after it. */
         long seenRevision();
 
         void onNews();
@@ -58,6 +60,7 @@ final class Notifications {
     // Confined to the thread.
     private boolean isFailing;
     private boolean hasReportedPooler;
+    // When the connection last answered a statement.
     private long usedNanos;
 
     Notifications(Database database, Connections connections) {

@@ -88,6 +88,7 @@ final class OperatorQueries {
             return new BackendView(KIND, !isStandby, List.of(server));
         }
         try {
+            // A query gets a connection that the backend had kept only if the data source gave none in time.
             return connection.queryRow(
                     row -> view(row, latency, connection.wasKept() && connections.mayBePool()), database.sql(STATUS));
         } catch (SQLException e) {
@@ -202,6 +203,10 @@ final class OperatorQueries {
         }
     }
 
+    /**
+     * Returns how long a query waits for a connection: briefly if the backend has sessions and a pool may be exhausted,
+     * and longest if it has neither sessions nor a pool.
+     */
     private Duration borrowLimit() {
         Duration usual = database.options().connectionTimeout();
         boolean mayBeFull = connections.mayBePool() || connections.hasSeenPooler();
@@ -213,6 +218,7 @@ final class OperatorQueries {
 
     /** Fails the waiting queries. It does not wait for one that runs. */
     void close() {
+        // Each task fails at once, because run() sees the shutdown.
         executor.shutdownNow().forEach(Runnable::run);
     }
 }

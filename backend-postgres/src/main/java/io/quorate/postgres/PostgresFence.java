@@ -202,7 +202,11 @@ public final class PostgresFence {
         });
     }
 
-    /** Asks for the server last, because products that imitate PostgreSQL lack that function. */
+    /**
+     * Returns whether the connection leads to the backend's database, whose origin begins with
+     * {@code SERVER_ID/DATABASE_ID/}. Asks for the server last, because products that imitate PostgreSQL lack that
+     * function.
+     */
     private static boolean leadsTo(Connection connection, String origin) throws SQLException {
         return origin.contains("/" + query(connection, DATABASE_ID) + "/")
                 && origin.startsWith(query(connection, SERVER_ID) + "/");
@@ -215,6 +219,11 @@ public final class PostgresFence {
         }
     }
 
+    /**
+     * Calls the schema's function {@code protect}, which checks the lease now and again inside the commit. The lease
+     * holds while each key of its guard exists with the expected revision. The server needs absolute keys and its own
+     * revisions, which differ from the client's by an offset after a restore from a backup.
+     */
     private void registerCheck(Connection connection, SessionConnection backend, Session session, Guard guard)
             throws SQLException {
         List<Guard> guards = guard.flattened().toList();

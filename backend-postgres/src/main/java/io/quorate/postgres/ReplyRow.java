@@ -33,16 +33,21 @@ import org.jspecify.annotations.Nullable;
  * ...
  * </pre>
  *
- * <p>An entry belongs to the read with a position from 1, or to the changes at 0. A removed one has only its key.
+ * <p>An entry belongs to the read with a position from 1, or to the changes at 0. A removed one has only its key. The
+ * changes are those of the session's watches. IS_SERVED is false if the server has only renewed the session, and has
+ * postponed the exchange.
  *
  * @param stamp the rising number that the server gave to this renewal of the session
  * @param longestTimeout the longest timeout of any session
  * @param isQuarantined whether the writes wait because of a failover
- * @param origin identifies the database. A session can outlive its change, as in a {@code pg_upgrade}
+ * @param origin identifies the database. It can change during a session, as in a {@code pg_upgrade}
  */
 record ReplyRow(Exchange.Reply reply, long stamp, Duration longestTimeout, boolean isQuarantined, String origin) {
 
-    /** Reads the row; empty if the session has expired. */
+    /**
+     * Reads the row; empty if the session has expired. With {@code onlyRenews}, the call has replaced a failed exchange
+     * by a mere renewal, so the reply counts as postponed.
+     */
     static Optional<ReplyRow> read(ResultSet row, Exchange exchange, boolean onlyRenews) throws SQLException {
         Array array = row.getArray(1);
         if (array == null) {

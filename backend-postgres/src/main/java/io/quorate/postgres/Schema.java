@@ -51,7 +51,10 @@ final class Schema {
 
     private static final String CHECK_SERVER = "select quorate.check_server();";
 
-    /** The owner is null without a schema. A restore creates triggers after the rows, so one shows completeness. */
+    /**
+     * The row of {@link #INSPECT}. The owner is that of Quorate's functions, and null without them. A restore from a
+     * dump creates triggers after the rows, so the trigger {@code fence} shows that the schema is complete.
+     */
     private record Server(
             int version,
             String encoding,
@@ -122,6 +125,7 @@ final class Schema {
         }
     }
 
+    /** Returns the versions whose clients the installed schema can serve. The highest one is its own. */
     private List<Integer> versions(Server server) throws SQLException {
         try {
             return connection.queryRow(

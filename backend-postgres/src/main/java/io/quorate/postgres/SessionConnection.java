@@ -50,7 +50,12 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
     private final String exchangeSql;
     private final Duration usualTimeout;
     private final int lockTimeoutMillis;
+    /**
+     * Earlier stamps of this session with their ages. Maintenance sends them, and the server expires the sessions that
+     * have not renewed since a stamp that is older than their timeout.
+     */
     private final Stamps stamps;
+
     private final Set<KeyRange> watched = new HashSet<>();
 
     /**
@@ -59,9 +64,13 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
      */
     private long stamp;
 
+    /** When the last reply arrived. */
     private long replyNanos;
+    /** The limit of the next call. It grows after a socket timeout, and returns to the usual one after a reply. */
     private Duration timeout;
+    /** Whether the server holds back writes after a failover, until the leases of the former server have expired. */
     private boolean isQuarantined;
+    /** Whether the last exchange has failed, so that the next call first tries to get another connection. */
     private boolean hasFailed;
 
     /** The SQLSTATE of the error that keeps the present exchange from being served, or empty. */
@@ -214,7 +223,8 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         }
     }
 
-    // With an obstacle, the error that has refused the exchange, the call only renews the session.
+    // Returns empty if the session has expired. An obstacle describes the error with which the server has refused the
+    // exchange. With one, the call only renews the session.
     private Optional<ReplyRow> call(Exchange exchange, @Nullable String obstacle) throws SQLException {
         boolean isReconnecting = hasFailed;
         BorrowedConnection connected = connected();
@@ -361,7 +371,10 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         onNews.run();
     }
 
-    /** A new epoch continues from the schema's {@code revision_by_clock}, which counts 10,000 for each second. */
+    /**
+     * Returns how far a failover may raise the revision. The schema then continues from its {@code revision_by_clock},
+     * which counts 10,000 for each second: a hundredth of {@code Generation.revisionAt}.
+     */
     @Override
     public long leapAfter(long revision, Instant now) {
         return Math.max(0, Generation.revisionAt(now) / 100 - revision);

@@ -95,7 +95,7 @@ final class SqlFailures {
     }
 
     /**
-     * Returns the first SQLSTATE among a failure and its causes, or an empty text. Pools wrap the driver's failures.
+     * Returns the first SQLSTATE among a failure and its causes, or an empty string. Pools wrap the driver's failures.
      */
     static String stateOf(Throwable failure) {
         return causes(failure)
@@ -107,6 +107,7 @@ final class SqlFailures {
 
     /** Returns whether the server has refused a statement, and waits for the next one. */
     static boolean leavesConnectionOpen(SQLException failure) {
+        // Class 08 is a connection failure. With 57P, the server ends the connection, as in a shutdown.
         return !stateOf(failure).matches("(08|57P).*")
                 && causes(failure)
                         .anyMatch(

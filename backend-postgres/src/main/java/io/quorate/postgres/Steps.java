@@ -39,7 +39,10 @@ final class Steps {
     private final Set<String> above = new HashSet<>();
     private final boolean hasChanges;
 
-    /** Whether the server refuses new tickets. It does not try them in a subtransaction, as it does with commits. */
+    /**
+     * Whether the last attempt found the disk full. Each enqueue is then sent as {@code full}, which the server refuses
+     * without trying. Unlike a commit, an enqueue has no subtransaction, so its error would fail the whole exchange.
+     */
     private final boolean isDiskFull;
 
     Steps(Exchange exchange, boolean isDiskFull) {

@@ -49,6 +49,14 @@ import org.jspecify.annotations.Nullable;
  *
  * So if one party gives up, no other can enter or leave with it, and if the others have done so, it has as well. A
  * ticket that is missing from an open round breaks the round, whatever the reason.
+ *
+ * <p>The value of the queue's key is the latest {@link Round}: the names of its tickets, and whether it is open or
+ * closed. A party that has ended its work marks its ticket as left.
+ *
+ * <p>A restarted process must not count twice while the ticket of its old session exists. So a ticket is
+ * <i>doubtful</i> if a later one has the same owner name and another session ({@link Namesakes}). Another party then
+ * <i>asks</i> by marking that ticket, and the round waits until the ticket is gone or its party gives a <i>sign of
+ * life</i> by removing the mark.
  */
 final class Party extends Recipe implements Arrival {
 
@@ -71,7 +79,10 @@ final class Party extends Recipe implements Arrival {
 
     private final CompletableFuture<Arrival> entered = new CompletableFuture<>();
     private final CompletableFuture<Boolean> left = new CompletableFuture<>();
+
+    /** Completes at any end of this party, and cancels its commits that still wait for a connection. */
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
     private final Listeners<QuorateException> broken = newListeners();
 
     /** Whether the round has ended before this party was closed. Then {@link #leave} reports its outcome. */
@@ -82,6 +93,8 @@ final class Party extends Recipe implements Arrival {
     private Subscription quietWait = () -> {};
     private boolean isWatching;
     private boolean isCommitting;
+
+    /** The reason why the last commit failed, for the message of a timeout. */
     private @Nullable QuorateException refusal;
 
     private @Nullable Session watchSession;
@@ -269,6 +282,7 @@ final class Party extends Recipe implements Arrival {
 
     // ---- the next step
 
+    /** Takes the next step that the latest state requires. Called after each change of the state or the timeout. */
     private void act() {
         BarrierState now = state;
         Ticket mine = ticket.current();
@@ -389,6 +403,7 @@ final class Party extends Recipe implements Arrival {
         } else if (late != null) {
             commit(givingUp(now, mine));
         } else if (now.isAsked(mine.key())) {
+            // The plain value removes the mark, which is the sign of life.
             commit(Commit.builder().update(mine.key(), ticket.value()).build());
         } else if (Round.parties(now.firstWaiting().key()) != parties) {
             Entry first = now.firstWaiting();

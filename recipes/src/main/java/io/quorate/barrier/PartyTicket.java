@@ -81,7 +81,7 @@ final class PartyTicket {
         return requireNonNull(session);
     }
 
-    /** Returns the value of a ticket without a note. */
+    /** Returns the plain value of the ticket: the owner name, without the marks that parties add later. */
     Bytes value() {
         return value;
     }
@@ -111,6 +111,8 @@ final class PartyTicket {
         CompletableFuture<Optional<Entry>> round;
         try {
             // A party that needs a second ticket watches the queue, and knows the round and the others from there.
+            // The label becomes part of the ticket's name. It has the number of parties, and hashes of the owner and
+            // the session.
             String label = Round.label(parties) + Namesakes.labelSuffix(value, on.id());
             sent = on.enqueueAll(List.of(queue), label, value, isFirst);
             round = isFirst ? on.get(queue, Read.ANY) : CompletableFuture.completedFuture(Optional.empty());

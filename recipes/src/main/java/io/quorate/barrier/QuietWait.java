@@ -36,8 +36,8 @@ final class QuietWait implements Subscription {
      * Creates a wait that {@link #begin} starts.
      *
      * @param onEnd called once: with the value of the queue if that has a round with the ticket, or with nothing if the
-     *     party has to watch the whole queue, because its ticket or the session may be gone, or because it is asked for
-     *     a sign of life
+     *     party has to watch the whole queue, because its ticket or the session may be gone, or because another party
+     *     has marked the ticket to ask whether its owner is still alive
      */
     QuietWait(Ticket ticket, Executor serialExecutor, Consumer<Optional<Entry>> onEnd) {
         this.ticket = ticket;
@@ -66,6 +66,7 @@ final class QuietWait implements Subscription {
         @Override
         public void onBatch(WatchBatch batch) {
             if (batch.changes().isEmpty()) {
+                // An empty first batch means that the entry does not exist.
                 if (batch.initial()) {
                     serialExecutor.execute(() -> end(Optional.empty()));
                 }

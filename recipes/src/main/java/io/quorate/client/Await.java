@@ -32,7 +32,10 @@ final class Await {
         return within(FOREVER, future, () -> new IllegalStateException("waited for 292 years"));
     }
 
-    /** See {@link RecipeContext#await(Duration, Supplier, Supplier)}. */
+    /**
+     * Begins an operation and waits for it, for {@link RecipeContext#await(Duration, Supplier, Supplier)}. This thread
+     * first runs the event loop, if that permits it, and then blocks for the rest of the limit.
+     */
     static <T> T within(
             Duration limit,
             SessionSource sessions,
@@ -82,6 +85,7 @@ final class Await {
             if (future.cancel(false) || future.isCompletedExceptionally()) {
                 throw e;
             }
+            // The result came first. Return it, and leave the interrupt for the caller.
             Thread.currentThread().interrupt();
             return future.join();
         } catch (ExecutionException e) {

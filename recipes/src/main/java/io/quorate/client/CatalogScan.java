@@ -20,8 +20,9 @@ import java.util.function.BiFunction;
  * Collects the names of all recipes in the backend, such as all locks and elections, for the catalog that operators
  * see.
  *
- * <p>Lists keys level by level, down to the names. It reads no values and no tickets, which may be far more than the
- * names. Some requests are in flight at the same time; their results are processed together, by one thread at a time.
+ * <p>A name with slashes spans several levels: the lock {@code orders/42} is {@code /locks/orders~/42}. The scan lists
+ * keys level by level, down to the names. It reads no values and no tickets, which may be far more than the names. Some
+ * requests are in flight at the same time; their results are processed together, by one thread at a time.
  *
  * @param <K> the kinds of recipes
  */
@@ -36,7 +37,10 @@ final class CatalogScan<K> {
     private final int limit;
     private final Deque<Branch<K>> unread = new ArrayDeque<>();
     private final Map<K, SortedSet<String>> names = new HashMap<>();
+
+    /** How many keys of each kind were seen. */
     private final Map<K, Integer> keys = new HashMap<>();
+
     private boolean isComplete = true;
 
     /** A key with names below it, and the key above all names of that recipe. */

@@ -196,6 +196,7 @@ final class ClientContext implements RecipeContext {
 
     @Override
     public RecipeContext forParts() {
+        // A part is a recipe within another one, which emits its events and closes it. These close actions never run.
         return new ClientContext(services, Events.NONE, new CloseActions(), auditLog, this);
     }
 

@@ -13,7 +13,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
-/** The actions that stop the recipes of a client before its session closes. Safe for use by many threads. */
+/**
+ * The actions that stop the recipes of a client before its session closes. Safe for use by many threads.
+ *
+ * <p>They run in two steps. The last step stops the things that the tasks of other recipes may need until they have
+ * ended. An action that is added after its step has begun runs at once.
+ */
 final class CloseActions {
 
     private static final Logger log = EscapingLogger.of(CloseActions.class);

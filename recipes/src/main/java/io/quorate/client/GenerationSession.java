@@ -34,19 +34,24 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps each session of a client, and binds it to the {@link Generation} of its namespace. Each restore or move of the
- * data begins a new generation, with an offset that keeps revisions rising. This session applies the offset, and
- * expires as soon as a restore or a move begins.
+ * Wraps each session of a client, and binds it to the {@link Generation} of its namespace. Each restore from a backup,
+ * and each move of the data to another backend, begins a new generation, with an offset that keeps revisions rising.
+ * This session applies the offset, and expires as soon as a restore or a move begins.
  *
  * <p>The backend reports that change before any later commit or ticket. So a write that succeeds here happened before
- * the change, and a move copies it. Leases end before the backend removes their tickets, so a move only has to wait
- * until the tickets are gone.
+ * the change, and a move copies it. A ticket is a session's entry in a queue, such as that of a lock. Leases end before
+ * the backend removes their tickets, so a move only has to wait until the tickets are gone.
  */
 final class GenerationSession extends ForwardingSession {
 
     private final SessionLifecycle lifecycle;
+
+    /** Writes an entry after the session's first ticket, by which tools see that the namespace is in use. */
     private final NamespaceMark mark;
+
     private volatile Generation generation = Generation.FIRST;
+
+    /** Whether a restore or a move has begun. The wrapped session may still be open. */
     private volatile boolean isOutdated;
 
     private GenerationSession(Session session) {
@@ -60,6 +65,7 @@ final class GenerationSession extends ForwardingSession {
         GenerationSession bound = new GenerationSession(session);
         session.onState(bound.lifecycle::publish);
         return GenerationWatch.start(session, bound::expire).thenApply(nested -> {
+            // The namespace and each one above it may have a generation.
             bound.generation = GenerationWatch.combine(nested);
             bound.generation.ensureActive();
             return bound;

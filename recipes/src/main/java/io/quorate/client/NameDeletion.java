@@ -25,10 +25,11 @@ import org.jspecify.annotations.Nullable;
  * Deletes the stored entries of one named recipe, such as a job or a counter, at an operator's request. It refuses if a
  * client uses the name, or if the data has a <i>floor</i>: the stored minimum that keeps generated ids from repeating.
  *
- * <p>One commit deletes all data together with the empty queues. It therefore fails if a client has changed the data or
- * entered one of these queues since the read. A commit cannot require that a key is absent, so the deletion first
- * creates a missing queue. It waits for the rejoin time before the commit, so that an instance of a job that is between
- * two runs can enter the queue and prevent the deletion.
+ * <p>A client that uses the name has a session-owned entry in one of its queues. One commit deletes all data together
+ * with the empty queues. It therefore fails if a client has changed the data or entered one of these queues since the
+ * read. A commit cannot require that a key is absent, so the deletion first creates a missing queue. It waits for the
+ * rejoin time before the commit, so that an instance of a job that is between two runs can enter the queue and prevent
+ * the deletion.
  */
 final class NameDeletion {
 
@@ -88,6 +89,7 @@ final class NameDeletion {
         return attempt(session, rejoinTime != null);
     }
 
+    /** Reads all entries and decides. If {@code needsQueue}, it first creates the queue if that is missing. */
     private CompletableFuture<Result> attempt(Session session, boolean needsQueue) {
 
         CompletableFuture<Stream<Entry>> all = completedFuture(Stream.empty());

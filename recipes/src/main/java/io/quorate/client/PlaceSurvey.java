@@ -161,6 +161,7 @@ public final class PlaceSurvey {
         }
         boolean isUsed = used.remove(location);
         List<String> roots = children(location)
+                // With 0 other sessions, the adapter's node does not count.
                 .filter(child -> showsUse(location, child, used, 0))
                 .map(Key::name)
                 .toList();
@@ -182,11 +183,14 @@ public final class PlaceSurvey {
             return true;
         }
         if (ROOTS.contains(child.name())) {
+            // Elsewhere the name may be part of a namespace: /services/jobs, or the path to the own location.
             return isOwn || !(namespace.name().equals(SERVICES) || location.startsWith(child));
         }
         if (child.name().equals(SERVICES)) {
             return used.stream().noneMatch(other -> other.startsWith(child));
         }
+        // A child with any other name counts only in the own namespace. This session may have created the adapter's
+        // node, so that counts there only with other sessions, and never above the own location.
         boolean isSign =
                 child.name().equals(ADAPTER) ? (isOwn ? otherSessions > 0 : !location.startsWith(namespace)) : isOwn;
         return isSign && used.stream().noneMatch(other -> other.startsWith(namespace));

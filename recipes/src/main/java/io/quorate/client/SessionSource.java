@@ -35,6 +35,9 @@ import org.slf4j.Logger;
  *
  * <p>A session is never replaced silently: the leases of the old one are lost, and only an operation that begins
  * afterwards asks for a new one. Safe for use by many threads.
+ *
+ * <p>This class also supplies the client's clock, drives the event loop for blocking callers, and forwards operators'
+ * requests about sessions to the backend.
  */
 final class SessionSource {
 
@@ -45,7 +48,10 @@ final class SessionSource {
     private final Events events;
     private final @Nullable EventLoop time;
     private final Ticker ticker;
+
+    /** The latest attempt to open a session: pending, failed, or with a session that may have ended since. */
     private final AtomicReference<@Nullable OpeningSession> latest = new AtomicReference<>();
+
     private final List<Consumer<Session>> beforeClose = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
 

@@ -36,9 +36,15 @@ final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements Ser
 
     private final StripedRandom random;
     private final Peers peers;
+
+    /** Follows the entry that instances write when they close, to distinguish a close from a crash. */
     private final CloseMarker marker;
+
     private final Optional<ServiceFile> file;
+
+    /** Refuses access to the file once the balancer stops, and lets closing wait for an access in progress. */
     private final FileGate fileGate = new FileGate(toString());
+
     private final Timer closeTimeout = newTimer();
     private final Timer lastWrite = newTimer();
     private final Duration fallbackDelay;

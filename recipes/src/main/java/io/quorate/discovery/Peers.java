@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 /**
  * Decides which instances of a service a {@link LocalBalancer} may call. An instance is <i>ejected</i> for a while
  * after failures. It is <i>missing</i> if its registration vanished without a close; missing instances are still called
- * if they are the majority, because they may only be cut off from the backend.
+ * if they are the majority, because they may only be cut off from the backend. Before it closes, an instance marks
+ * itself as <i>draining</i>, and gets no new calls.
  *
  * <p>A call reads the selection from a volatile field. A lock guards everything else, which changes only with the
  * registrations and when instances fail.
@@ -36,8 +37,8 @@ final class Peers {
     static final Duration TOGETHER = Duration.ofMinutes(1);
 
     /**
-     * For how long an instance without a registration is kept. Its answers do not count: another service may have its
-     * address.
+     * For how long an instance without a registration is kept. Its answers alone do not extend that time, because
+     * another service may have its address by now.
      */
     static final Duration KEPT = Duration.ofMinutes(10);
 
@@ -138,6 +139,7 @@ final class Peers {
                     .toList();
             for (Peer peer : gone) {
                 // An address that only an old file has may belong to another service by now.
+                // vanished() marks the instance as missing, unless its end was expected, as after draining.
                 if (afterClose || !peer.isConfirmed() || !peer.vanished(now)) {
                     all.remove(peer.endpoint());
                 }
@@ -222,6 +224,7 @@ final class Peers {
         return !peer.isMissing() && !peer.instance().draining();
     }
 
+    /** Returns the instances that may be called unless they are ejected. */
     private Stream<Peer> listed() {
         return all.values().stream().filter(peer -> isRegistered(peer) || (peer.isMissing() && keepsMissing));
     }

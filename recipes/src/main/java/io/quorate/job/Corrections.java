@@ -16,8 +16,8 @@ import java.util.function.UnaryOperator;
  * (its leadership of the job) ended.
  *
  * <p>The next leader records such a run as lost. Only this instance knows that the task never began, or that it
- * succeeded. It corrects the entry as soon as it can, without a term: a token belongs to one run, so a correction
- * cannot affect another one, and has no effect the second time. Confined to the job's serial executor.
+ * succeeded. It corrects the entry as soon as it can, without a term: the fencing token of a term belongs to one run,
+ * so a correction cannot affect another one, and has no effect the second time. Confined to the job's serial executor.
  */
 final class Corrections {
 
@@ -66,7 +66,11 @@ final class Corrections {
         return !applyTo(record).equals(record);
     }
 
-    /** Takes back a claim whose task has not begun. It has no effect if an operator has deleted the entry since. */
+    /**
+     * Takes back a claim whose task has not begun. It has no effect if an operator has deleted the entry since. It
+     * removes the run and restores the operator's request, or queues the due time again in the record's overdue list.
+     * If a later run came first, the due time is skipped instead, unless all missed runs are wanted.
+     */
     JobRecord takenBack(JobRecord record, long token, boolean requested) {
         Optional<Run> found = unfinished(record, token);
         if (found.isEmpty()) {
@@ -74,6 +78,7 @@ final class Corrections {
         }
         Run run = found.get();
         Instant dueAt = run.dueAt();
+        // The newest run comes first.
         List<Run> later = record.runs().subList(0, record.runs().indexOf(run)).stream()
                 .filter(each -> each.outcome() != Outcome.SKIPPED)
                 .toList();

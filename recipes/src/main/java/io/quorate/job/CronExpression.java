@@ -82,6 +82,8 @@ final class CronExpression {
     private static final List<String> DAYS =
             List.of("SUNDAY", "MONDAY", "TUESDAY", "WEDNESDAY", "THURSDAY", "FRIDAY", "SATURDAY");
 
+    // Days of the month: L is the last one, L-3 three days before, and LW or 15W the nearest weekday. Days of the week:
+    // FRIL is the last Friday of the month, and FRI#2 the second.
     private static final Pattern LAST_BUT = Pattern.compile("L(?:-(\\d{1,2}))?(W)?");
     private static final Pattern NEAREST_WEEKDAY = Pattern.compile("(\\d{1,2})W");
     private static final Pattern LAST_OF_MONTH = Pattern.compile("(\\w+)L");

@@ -56,7 +56,10 @@ final class DeployedSchedule {
         return upToDateAt.isAfter(start) && !upToDateAt.isAfter(now) ? upToDateAt : start;
     }
 
-    /** Notes the cursor of this schedule in a committed record. */
+    /**
+     * Notes the cursor of this schedule in a committed record. Advances {@link #since} to now if the cursor's next due
+     * time lies ahead, and the cursor covers all the time for which this instance is responsible.
+     */
     void saw(Cursor cursor, Instant now) {
         if (cursor.next().filter(now::isBefore).isPresent()
                 && !cursor.beginning().isAfter(since(now))) {

@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
  * Decides what becomes of the due times of a job: which one runs next, and which ones are skipped. It changes nothing
  * in the backend. Confined to the job's serial executor.
  *
+ * <p>The record's <i>overdue</i> list holds the due times that wait for their run; the leader <i>claims</i> the first
+ * one by recording it as running. Instances may have different schedules during a rolling update, so the record has a
+ * {@link Cursor} with the progress of each, the latest leader's first. A {@link Sweep} advances this instance's cursor:
+ * {@code decide(until, n, reason)} adds the latest n due times to the list, and skips the others.
+ *
  * <pre>
  *                       claim                    end
  *   due time passes ────────────▶ run in progress ───▶ succeeded | failed | stopped
@@ -105,7 +110,10 @@ final class DueTimes {
         return record.withNextDueAt(record.overdue().stream().findFirst().or(() -> schedule.after(decidedUntil)));
     }
 
-    /** Returns whether the latest term was that of an instance with another schedule. */
+    /**
+     * Returns whether the latest term was that of an instance with another schedule. Also shows the own cursor to the
+     * schedule, which notes whether it is up to date.
+     */
     boolean hasOtherSchedule(JobRecord record, Instant now) {
         Optional<Cursor> own = schedule.cursorIn(record);
         own.ifPresent(cursor -> schedule.saw(cursor, now));
@@ -191,6 +199,7 @@ final class DueTimes {
         }
         Optional<Instant> latest = sweep.latestPassed();
         boolean isStrict = settings.missedRuns() == MissedRuns.SKIP;
+        // Only the latest due time may run. It replaces the overdue times of this schedule, but not those of another.
         sweep.skipOverdue(due -> (isStrict && isMissed(due, now)) || (latest.isPresent() && schedule.has(due)), MISSED);
         sweep.decide(now, isStrict && latest.filter(due -> isMissed(due, now)).isPresent() ? 0 : 1, MISSED);
     }

@@ -52,7 +52,10 @@ final class Execution {
         this.retriesLeft = job.settings().retries();
     }
 
-    /** Starts the task. The future completes on the serial executor, and never fails. */
+    /**
+     * Starts the task. {@code isRepeated} shows it that an earlier attempt for this due time did not succeed. The
+     * future completes on the serial executor, and never fails.
+     */
     CompletableFuture<Result> start(boolean isRepeated) {
         attempt(isRepeated);
         return result;

@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether an instance on which a scheduled job's task has failed leaves the next runs to other instances.
  *
- * <p>The instance yields the next run, and further ones while they succeed, which shows that the fault is its own.
- * After successive failures it yields 4, 16 and then 64 runs, and tries one in between. Confined to the job's serial
- * executor, except for {@link #lastFailure()}.
+ * <p>Instances lead the job in turn. Each leadership has a higher fencing token, which its run records. To <i>yield</i>
+ * is to give up the leadership without a run. The instance yields the next run, and further ones while they succeed,
+ * which shows that the fault is its own. After successive failures it yields 4, 16 and then 64 runs, and tries one in
+ * between. Confined to the job's serial executor, except for {@link #lastFailure()}.
  */
 final class Health {
 
@@ -26,8 +27,13 @@ final class Health {
     private static final Duration ALONE_WITHIN = Duration.ofMinutes(1);
 
     private volatile @Nullable Throwable lastFailure;
+
+    /** Why the backend refuses this instance's write. It is only reported, and has no effect on yielding. */
     private volatile @Nullable Throwable refusal;
+
+    /** The token of the latest run that failed on this instance. */
     private long failedToken;
+
     private int runsToYield;
     private int runsYielded;
 
@@ -53,7 +59,10 @@ final class Health {
         refusal = cause;
     }
 
-    /** Returns whether the instance should give up the leadership of the job, which it has just gained. */
+    /**
+     * Returns whether the instance should give up the leadership of the job, which it has just gained. If so, it counts
+     * the run as yielded.
+     */
     boolean shouldYield(JobRecord record, long nowNanos) {
         List<Run> recent = record.runs().stream()
                 .filter(run -> run.outcome() != Outcome.SKIPPED && run.token() > failedToken)
@@ -64,6 +73,7 @@ final class Health {
             return false;
         }
         long latest = recent.isEmpty() ? failedToken : recent.get(0).token();
+        // Count each run once: the leadership may return to this instance several times between two runs.
         if (latest != yieldedAfter) {
             if (runsYielded == runsToYield) {
                 return false;

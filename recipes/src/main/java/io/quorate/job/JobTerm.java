@@ -25,6 +25,9 @@ import org.slf4j.Logger;
  * Drives one <i>term</i>, which is one instance's leadership of a scheduled job. It waits for a due time, claims it by
  * a write to the job's stored entry, runs the task, and records the outcome. Then the next instance leads.
  *
+ * <p>A term may end before the backend confirms a claim or a success. It then leaves a correction in the job's
+ * {@link Corrections}, which the {@link Standby} writes while this instance does not lead.
+ *
  * <p>Confined to the job's serial executor.
  */
 final class JobTerm {
@@ -186,6 +189,7 @@ final class JobTerm {
                         .isPresent();
     }
 
+    /** Computes the next record, and remembers a claim in it. It runs again if the commit meets a changed entry. */
     private Decision claim(JobRecord record) {
         Instant now = job.now();
         if (isOver || term.shouldStop() || isDisconnected()) {

@@ -27,8 +27,13 @@ final class Standby {
     private final Job job;
     private final BooleanSupplier isLeading;
     private final Timer timer;
+
+    /** The last seen value of a counter that rises when the watch reports a leader's claim or progress. */
     private long advances;
+
+    /** Whether a write, or the pause after it, is in progress. */
     private boolean isBusy;
+
     private boolean isFailing;
     private boolean isClosed;
 
@@ -38,7 +43,10 @@ final class Standby {
         this.timer = new Timer(job.context(), job.serialExecutor());
     }
 
-    /** Notes the time if the job has advanced since the last call. */
+    /**
+     * Notes the time if the job has advanced since the last call. {@link DueTimes} uses it to distinguish a leader with
+     * a slow clock from an outage.
+     */
     void noteAdvances(Instant now) {
         SeenEntry seen = job.entry().seen();
         if (seen.advances() != advances) {
@@ -89,7 +97,8 @@ final class Standby {
 
     private JobRecord amended(JobRecord record) {
         JobRecord corrected = job.corrections().applyTo(record);
-        // An instance that has closed the job must not add due times of a schedule that is no longer deployed.
+        // An instance that has closed the job must not add due times of a schedule that is no longer deployed. The
+        // token 0 stands for an instance that does not lead.
         return isClosed || isLeading.getAsBoolean()
                 ? corrected
                 : job.dueTimes().offer(corrected, new Runner(job.instance(), 0), job.now());

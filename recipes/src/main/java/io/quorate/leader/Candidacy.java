@@ -42,7 +42,7 @@ final class Candidacy {
         /** The candidate leads. It is responsible for the release of the ownership. */
         void elected(TicketLease ownership);
 
-        /** A term is over. It may be one for which {@link #elected} was not called. */
+        /** The term with this fencing token is over. It may be one for which {@link #elected} was not called. */
         void ended(long term, LossCause cause);
 
         /** An attempt failed, and another one follows. */
@@ -67,7 +67,10 @@ final class Candidacy {
     private final Timer pause;
     private final Executor serialExecutor;
     private final Listener listener;
+
+    /** Emits the events of this candidate to the client's listener. */
     private final LeadershipObservation observation;
+
     private volatile @Nullable Attempt current;
     private boolean isEligible = true;
 

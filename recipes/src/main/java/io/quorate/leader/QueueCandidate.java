@@ -41,6 +41,8 @@ abstract class QueueCandidate extends Recipe implements Candidate, Candidacy.Lis
     private volatile @Nullable Term term;
     private volatile @Nullable Throwable lastFailure;
     private volatile boolean hasFailed;
+
+    /** The latest result of {@link #newTerm}, even if it has ended or never began. Closing waits for its release. */
     private @Nullable Term lastTerm;
 
     QueueCandidate(RecipeContext context, String kind, String name, Key queue, CandidateSettings settings) {
@@ -155,7 +157,10 @@ abstract class QueueCandidate extends Recipe implements Candidate, Candidacy.Lis
         return term;
     }
 
-    /** Returns the term of an ownership. The listeners learn of it with {@link #beginTerm}. */
+    /**
+     * Returns the term for the lease of this candidate's ticket (its queue entry). The listeners learn of it with
+     * {@link #beginTerm}.
+     */
     final Term newTerm(TicketLease ownership) {
         Term next = new Term(ownership, toString(), callbacks(), context().taskExecutor(), this::stepDown);
         lastTerm = next;

@@ -31,8 +31,9 @@ import org.slf4j.Logger;
  * Implements {@link LeaderElection}: runs the user's task in each term, which is one leadership of this candidate.
  *
  * <p>The lease and the task may end in either order. The end of the lease asks the task to stop, and the end of the
- * task releases the lease. The next term can begin once both have ended. Only the serial executor changes the state,
- * except that the task's own thread sets {@code Run.hasBegun}.
+ * task releases the lease. The next term can begin once both have ended. A task that ignores the request for
+ * {@code closeTimeout} is <i>abandoned</i>: it counts as ended, although it still runs. Only the serial executor
+ * changes the state, except that the task's own thread sets {@code Run.hasBegun}.
  */
 final class QueueLeaderElection extends QueueCandidate implements LeaderElection {
 
@@ -46,9 +47,15 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
 
     private final @Nullable LeaseTask<? super Leadership> task;
     private final @Nullable AsyncLeaseTask<? super Leadership> asyncTask;
+
+    /** Calls {@code asyncTask}. A blocking {@code task} gets a thread of its own instead. */
     private final Executor starter;
+
     private final Requeue requeue;
+
+    /** How long before its lease expires a task is asked to stop. */
     private final Duration stopGrace;
+
     private final Duration closeTimeout;
     private final boolean finishOnClose;
     private final Duration firstDelay;
@@ -66,6 +73,8 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     private final Queue<Run> hanging = new ConcurrentLinkedQueue<>();
 
     private volatile @Nullable Run current;
+
+    /** Whether {@link #onClose} has run, so that no further term follows. */
     private boolean isLeaving;
 
     /** One term and its task. */
@@ -266,6 +275,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
             setLastFailure(isAbandoned ? failure : null);
             stopped.complete(!isAbandoned);
         } else if (!run.hasBegun || !isLastTerm(failure)) {
+            // A term whose task never began is not the last one, whatever the requeue policy.
             setLastFailure(failure);
             boolean backsOff = failure != null || run.hasSteppedDownEarly;
             if (!backsOff) {

@@ -126,12 +126,13 @@ final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
         setLastFailure(null);
         takeWaiters().forEach(this::admit);
         Term term = term();
+        // A closing client does not release the term here: the tasks of its other recipes may still rely on it. The
+        // term then ends with the session.
         if (term == null) {
             left.complete(null);
         } else if (isClosedByUser) {
             stepDown(term);
         }
-        // If only the client is closing, the tasks of its other recipes may still rely on the term.
         return left.thenCompose(done -> releaseLastTerm());
     }
 

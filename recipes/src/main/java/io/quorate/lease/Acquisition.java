@@ -49,6 +49,8 @@ final class Acquisition<T> {
     private final Function<Optional<List<Ownership>>, T> toResult;
     private final CompletableFuture<T> result = new Result();
     private volatile @Nullable Round round;
+
+    /** Whether a ticket of the present round is in its queue and has had to wait for others. */
     private volatile boolean queued;
 
     /** Whether the attempt gives up as soon as the backend confirms that others are ahead. */
@@ -154,7 +156,9 @@ final class Acquisition<T> {
         }
         observer.began(queues.session());
         if (isTry) {
-            // Read first: a try often finds the lock busy, and then costs the backend no write.
+            // Read first: a try often finds the lock busy, and then costs the backend no write. No ticket is its own
+            // yet. An empty result means busy. Otherwise it names the tickets that only seem to block, such as that of
+            // a downgraded write lock.
             new TryAcquireCheck(queues.session(), spec, ticket -> false).begin().whenComplete((sharing, failure) -> {
                 if (sharing == null) {
                     endedBy(Failures.of(failure));
@@ -201,6 +205,8 @@ final class Acquisition<T> {
         private final SessionQueues queues;
         private final List<Part> parts;
         private boolean over;
+
+        /** Whether {@link #giveUpIfBlocked} has asked the backend, which it does once per round. */
         private boolean isChecked;
 
         /** Whether the user has the ownerships, and their end was not reported. */
@@ -380,8 +386,12 @@ final class Acquisition<T> {
     // ---- delivering the result
 
     /**
-     * Reports a grant that its receiver has probably dropped. It cannot release it: callers also cancel a future whose
-     * lease they use. Reactor cancels with {@code true}; the recipes, which close a late grant, pass {@code false}.
+     * Logs a warning if the caller cancels this future after the grant, and the lease is still held after the operation
+     * timeout. The caller has then probably dropped the lease, as a Reactor timeout does. Releasing it would be unsafe,
+     * because callers also cancel a future whose lease they use.
+     *
+     * <p>Only {@code cancel(true)}, which Reactor calls, counts. The recipes pass {@code false}, and close a late
+     * grant.
      */
     private final class Result extends CompletableFuture<T> {
 
@@ -448,6 +458,7 @@ final class Acquisition<T> {
         result.completeExceptionally(cause);
     }
 
+    /** Begins again on the next session if this one has expired, and fails the result otherwise. */
     private void endedBy(QuorateException cause) {
         if (cause instanceof SessionExpiredException) {
             attempt();

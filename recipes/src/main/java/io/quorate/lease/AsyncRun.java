@@ -37,7 +37,10 @@ public final class AsyncRun<T extends @Nullable Object> {
     private final Supplier<CompletableFuture<Void>> release;
     private final CompletableFuture<T> result;
 
-    /** Incomplete during a call of {@code cancel}, which may complete the stage before it stops the work. */
+    /**
+     * Delays the release while the task's stage is being cancelled because the caller has given up. The stage's
+     * {@code cancel} may complete it before it stops the work, and the next holder must not begin until then.
+     */
     private volatile CompletableFuture<Boolean> cancellation = CompletableFuture.completedFuture(true);
 
     /**

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the tickets (queue entries) of one session in one lock queue are granted. It holds the session's waiters
- * and holders, and evaluates the {@link GrantRule} whenever its {@link QueueTracker} reports a change.
+ * and holders, and evaluates the {@link GrantRule} whenever its {@link QueueTracker} reports a change. The rule may
+ * also depend on a <i>setting</i>: a separate entry, such as the permits of a semaphore.
  *
  * <p>This class evaluates only the session's first waiter, and watches only the tickets that block it, because no later
  * waiter can be granted earlier. So a hand-over is one notification to one session. It needs no request if the waiter
@@ -60,6 +61,7 @@ final class LocalQueue implements QueueTracker.Listener {
      */
     private final NavigableMap<Long, Waiter> waiting = new TreeMap<>();
 
+    /** The leases of granted tickets. One that has ended stays until its ticket has left the queue. */
     private final Map<QueueEntry, Ownership> owned = new LinkedHashMap<>();
 
     /** The waiters that do not know yet whether they have to wait. */
@@ -74,7 +76,9 @@ final class LocalQueue implements QueueTracker.Listener {
     /** How often the connection was lost. A change during a request means that its ticket may be gone already. */
     private long suspensions;
 
+    /** Whether the read of {@link #confirm} is under way. */
     private boolean confirming;
+
     private boolean idleSinceLastCheck;
     private @Nullable SettingWatch setting;
 
@@ -107,7 +111,7 @@ final class LocalQueue implements QueueTracker.Listener {
         }
     }
 
-    /** Remembers tickets that were seen to share their grant. */
+    /** Remembers exclusive tickets that were seen to share their grant, as a downgraded write lock does. */
     void noteSharing(Set<QueueEntry> entries) {
         tracker.noteSharing(entries);
     }
@@ -353,6 +357,7 @@ final class LocalQueue implements QueueTracker.Listener {
 
     /** Notifies a new waiter if its ticket is refused or blocked, and returns whether it is. */
     private boolean notifyIfDecided(Waiter waiter, boolean listed) {
+        // Without a list, judge the ticket as if it were the first. That still reveals a refusal.
         Decision decision = listed ? decide(waiter) : decide(waiter, List.of());
         if (decision instanceof Decision.Refused refused) {
             refuse(waiter, refused.cause());
@@ -443,10 +448,15 @@ final class LocalQueue implements QueueTracker.Listener {
         }
         if (isOpen()) {
             unnotified.clear();
+            // No waiter is left, so close all watches on blockers.
             tracker.watchBlockers(List.of(), true);
         }
     }
 
+    /**
+     * Checks the conditions of the class comment. The ticket must also be <i>certain</i>: seen to exist after another
+     * ticket last left. Otherwise an operator may have deleted it unnoticed, and the next ticket may hold the lease.
+     */
     private boolean mayBeGranted(Waiter waiter) {
         return waiter.seen
                 && tracker.isCertain(waiter.ticket().place())
@@ -494,6 +504,7 @@ final class LocalQueue implements QueueTracker.Listener {
         Ownership ownership = next.own(next.ticket());
         QueueEntry entry = next.ticket().place();
         owned.put(entry, ownership);
+        // The argument says that a ticket is held, which shortens the delay until the session watches its own tickets.
         tracker.watchOwnSoon(true);
         ownership.start(() -> tracker.removing(entry), () -> tracker.removed(entry));
         next.granted(ownership);

@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports one attempt to acquire a lock, and the end of its lease, to the user's listener.
+ * Reports one attempt to acquire a lock, and the end of its lease, to the user's listener. While the attempt waits, it
+ * also reports that at intervals.
  *
  * <p>The calls come from the event loop, except that any thread may report the failure or the end of the lease. The
  * flag {@code decided} lets either a grant or a failure be reported, never both.
@@ -21,7 +22,9 @@ final class LockObservation implements WaitQueue.Observer {
 
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
+    /** The part of the lock's name before its first slash. Events carry it instead of the whole name. */
     private final String family;
+
     private final RecipeContext events;
     private final AtomicBoolean decided = new AtomicBoolean();
     private volatile @Nullable Ticker ticker;

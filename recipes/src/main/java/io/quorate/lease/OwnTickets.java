@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
  * Indexes the tickets (queue entries) that one session has in one queue, for {@link QueueTracker}. It records three
  * facts about each ticket: whether it is <i>watched</i>; whether it is <i>listed</i>, which means that the tickets
  * ahead of it are known; and whether it is <i>certain</i>, which means that it was seen to exist after another ticket
- * last left.
+ * last left. Only a certain ticket may be granted: any other may have been deleted unnoticed before its blocker left.
  *
- * <p>There may be very many tickets, so no method takes time in proportion to their number unless it returns as many.
- * Confined to the session's event loop.
+ * <p>A ticket's revision is that of its creation, so revisions give the order of the queue. There may be very many
+ * tickets, so no method takes time in proportion to their number unless it returns as many. Confined to the session's
+ * event loop.
  */
 final class OwnTickets {
 

@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements the blocking and asynchronous forms of acquiring. Each call begins one {@link Acquisition}. Immutable.
  *
+ * <p>A timed wait has two phases. When the time is over, {@link #endWait} lets the acquisition ask the backend whether
+ * others are still ahead. An empty result says that they are ({@link #busy}). If the backend does not answer in the
+ * extra time, the call fails with {@link #unanswered}.
+ *
  * <p>The blocking forms complete the acquisition on the event loop ({@code Runnable::run}), because the caller may be
  * the callback executor's only thread. The futures that users receive complete on the callback executor.
  */
@@ -67,7 +71,7 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
         CompletableFuture<Optional<L>> grant = acquisition.result();
         try {
             try {
-                // The timeout cancels only the copy.
+                // On a timeout, await cancels only the copy and throws the given exception. The attempt continues.
                 return context.await(atMost, () -> acquisition.begin().copy(), CancellationException::new);
             } catch (CancellationException waitIsOver) {
                 Duration extra = endWait(acquisition, atMost);

@@ -19,6 +19,10 @@ import java.util.function.Function;
 /**
  * Computes the holders and waiters of all queues of one kind, such as all locks, from the batches of a watch. The
  * result is keyed by name, and is the state of {@link WaitQueue#watchAll}. Used by one thread at a time.
+ *
+ * <p>A queue is a key whose children are tickets, one for each holder or waiter. The rule that tells these apart may
+ * need the queue's <i>setting</i>, such as the permits of a semaphore. That entry has the queue's name below another
+ * root.
  */
 final class QueuesProjection implements Projection<SortedMap<String, QueueView>> {
 
@@ -26,7 +30,10 @@ final class QueuesProjection implements Projection<SortedMap<String, QueueView>>
     private final Key settings;
     private final GrantRule rule;
     private final Map<Key, OrderedTickets<Entry>> tickets = new HashMap<>();
+
+    /** The setting of each queue, by name. */
     private final Map<String, Entry> known = new HashMap<>();
+
     private SortedMap<String, QueueView> latest = empty();
 
     /**

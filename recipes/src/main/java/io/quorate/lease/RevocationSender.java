@@ -16,6 +16,9 @@ import java.util.function.Supplier;
 /**
  * Implements {@link Contended#requestRevocation}: lists the holders of one queue, and stores a {@link Revocation} entry
  * that asks them to release. Confined to the session's event loop.
+ *
+ * <p>A queue has at most one such entry, which the holders watch and which ends with the requester's session. It names
+ * the token of the last holder, and applies to all holders up to that token.
  */
 final class RevocationSender {
 
@@ -31,10 +34,7 @@ final class RevocationSender {
         this.listing = listing;
     }
 
-    /**
-     * Asks the holders and returns their number. Asks again if they have changed meanwhile, or if another request came
-     * in between.
-     */
+    /** Asks the holders and returns their number. Lists them again if {@link #write} returns false. */
     CompletableFuture<Integer> send(String requestedBy, String reason) {
         return listing.get().thenCompose(view -> {
             List<Contender> holders = view.holders();
@@ -66,7 +66,11 @@ final class RevocationSender {
                         .orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
-    /** Writes the request, over another one if there is one; false if it appeared or vanished in this very moment. */
+    /**
+     * Writes the request. Returns false if the queue, or the request to overwrite, was deleted meanwhile.
+     *
+     * @param over whether to update an existing request. The first attempt creates the entry instead
+     */
     private CompletableFuture<Boolean> write(Revocation revocation, boolean over) {
         Key key = Revocation.key(queue);
         Commit.Builder commit = Commit.builder().guard(Guard.exists(queue));

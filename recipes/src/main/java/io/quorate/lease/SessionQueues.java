@@ -67,14 +67,19 @@ final class SessionQueues {
         return local != null && local.isHeldHere();
     }
 
-    /** Begins to watch the setting of a queue, which the caller joins next. */
+    /**
+     * Begins to watch the entry on which a queue's rule depends, such as a semaphore's permits. The caller joins next.
+     */
     void watchSetting(Key queue, QueueSetting setting) {
         local(queue).watchSetting(setting);
         // The watch must also end if the backend refuses the ticket at once.
         sweepLater();
     }
 
-    /** Remembers tickets that were seen to share their grant. The caller joins the queue next. */
+    /**
+     * Remembers exclusive tickets that share their grant, such as a downgraded write lock. The caller joins the queue
+     * next.
+     */
     void noteSharing(Key queue, Set<QueueEntry> entries) {
         if (!entries.isEmpty()) {
             local(queue).noteSharing(entries);
@@ -85,6 +90,8 @@ final class SessionQueues {
     void join(List<? extends Waiter> waiters, String label, Bytes note) {
         List<Key> queues = new ArrayList<>(waiters.size());
         waiters.forEach(waiter -> queues.add(waiter.queue));
+        // Whether each ticket comes with the list of those ahead of it. That costly list is not needed behind many
+        // waiters of this session, which are granted first.
         boolean listed = !isCrowded(queues);
         CompletableFuture<List<Ticket>> request = session.enqueueAll(queues, label, note, listed);
         List<CompletableFuture<Ticket>> parts = new ArrayList<>();

@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of a ticket: the name of its owner, and further fields that its recipe defines. Immutable.
+ * The value of a ticket (a holder's or waiter's entry in a queue): the name of its owner, and further fields that its
+ * recipe defines. Immutable.
  *
  * <p>A note without further fields is stored as the bare name, which any tool can show. Other notes are stored as
  * {@link Fields}. Reading never fails. A value of another form has no fields, so it can only make a waiter wait longer.
@@ -27,7 +28,9 @@ public final class TicketNote {
     private static final String HEADING = "quorate ticket 1";
     private static final String OWNER = "owner";
 
-    /** Present if the ticket shares its grant although its label says that it does not. */
+    /**
+     * Present if the ticket admits other holders although its label is exclusive, as after a write lock's downgrade.
+     */
     private static final String SHARED = "shared";
 
     private final String owner;

@@ -19,11 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Finds out by reads alone whether a new ticket would be granted at once, or whether others still block a waiting one.
- * {@link Acquisition} runs this check before a {@code tryAcquire}, and when a timed wait is over.
+ * Finds out by reads alone whether a new ticket (queue entry) would be granted at once, or whether others still block a
+ * waiting one. {@link Acquisition} runs this check before a {@code tryAcquire}, and when a timed wait is over.
  *
- * <p>A blocking ticket may share its grant although its label is exclusive, as a downgraded write lock does. Only its
- * value shows that, so the check reads it as well. Used once, on the session's event loop.
+ * <p>A blocking ticket may share its grant although its label is exclusive, as a downgraded write lock does. The label
+ * is part of the key, so a listing shows it. Only the value shows the sharing, so the check reads it as well. Used
+ * once, on the session's event loop.
  */
 final class TryAcquireCheck {
 
@@ -44,8 +45,8 @@ final class TryAcquireCheck {
     }
 
     /**
-     * Sends all reads at once. The future completes on the event loop: with the blocking tickets that turned out to
-     * share their grant, or empty if others block.
+     * Sends all reads at once. The future completes on the event loop. It is empty if others block. Otherwise it has
+     * the tickets that only seemed to block, usually none.
      */
     CompletableFuture<Optional<Set<QueueEntry>>> begin() {
         CompletableFuture<Optional<Entry>> setting = setting();
@@ -65,6 +66,7 @@ final class TryAcquireCheck {
         return tickets(listing.keys()).stream().takeWhile(isOwn.negate()).toList();
     }
 
+    /** Reads the entry on which the rule depends, such as a semaphore's permits; empty if the rule needs none. */
     private CompletableFuture<Optional<Entry>> setting() {
         QueueSetting setting = spec.setting();
         if (setting == null) {
@@ -82,6 +84,7 @@ final class TryAcquireCheck {
     private CompletableFuture<Boolean> isFree(QueueState queue) {
         Decision decision = spec.rule().evaluate(queue);
         if (decision instanceof Decision.Blocked blocked && blocked.blockers().size() == 1) {
+            // Read the blocker's value only if its sharing would change the decision.
             QueueEntry blocker = blocked.blockers().get(0);
             QueueState shared = new QueueState(spec.label(), queue.ahead(), Set.of(blocker), queue.setting());
             if (spec.rule().evaluate(shared) instanceof Decision.Granted) {

@@ -32,6 +32,8 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
     private final RecipeContext context;
     private final String what;
     private final TicketLease ticket;
+
+    /** Set when the downgrade begins, and never reset. A downgrade that fails gives up the ticket. */
     private final AtomicBoolean downgraded = new AtomicBoolean();
 
     /**
@@ -125,6 +127,7 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
 
     @Override
     public Guard guard() {
+        // Unlike the ticket's own guard, this one also fails once a downgrade has changed the entry.
         return ticket.exactGuard();
     }
 

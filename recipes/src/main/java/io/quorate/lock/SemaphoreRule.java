@@ -61,6 +61,7 @@ record SemaphoreRule(String what) implements GrantRule {
     public Decision evaluate(QueueState queue) {
         Optional<Entry> setting = queue.setting();
         if (setting.isEmpty() || storedPermits(setting.get()).isEmpty()) {
+            // The permits are not known yet, or malformed. No blockers means that the ticket waits for the setting.
             return Decision.blockedBy(List.of());
         }
         int permits = storedPermits(setting.get()).getAsInt();

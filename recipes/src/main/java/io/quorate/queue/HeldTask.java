@@ -37,6 +37,10 @@ import org.slf4j.Logger;
  * Implements {@link TaskLease} for a task that this client has taken. It is held as long as the task is neither done
  * nor returned, and the client has its ticket: the session's entry among the consumers of the queue. Returning the task
  * replaces its entry by the next version. Safe for use by many threads.
+ *
+ * <p>{@code done} deletes the task. {@code close} and the processing timeout return it as failed, which counts towards
+ * its limit of deliveries. {@code release} and {@link #shutDown} return it without a failure, and {@link #withdraw}
+ * also undoes the delivery. The loss of the ticket ends the delivery without any write.
  */
 final class HeldTask extends ForwardingLease implements TaskLease {
 
@@ -335,7 +339,7 @@ final class HeldTask extends ForwardingLease implements TaskLease {
 
     /**
      * Stores the next version. Repeats that until the backend confirms it, because the task would otherwise stay with
-     * this client.
+     * this client. A refused commit means that this version is gone already, so it needs no repetition.
      */
     private void returnToQueue(StoredTask next) {
         Session session = ticket.session();

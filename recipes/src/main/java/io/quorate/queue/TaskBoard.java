@@ -17,11 +17,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The tasks and the consumers of a queue as one client sees them, and the decision which tasks it should take. Used by
- * one thread at a time.
+ * The tasks and the consumers of a queue as one client sees them, and the decision which tasks it should take. It also
+ * tracks the failures on this client, which delay its next attempts. Used by one thread at a time.
  *
- * <p>Whether a task is free follows from the latest state alone, so it does not matter which states the watch has
- * skipped. The delay of a failed task runs on this client's clock, from the moment when it first saw the task.
+ * <p>Each consumer has a ticket, an entry that ends with its session, and a taken task names that ticket. A task is
+ * <i>free</i> if it names no existing ticket, unless it has failed so often that it is <i>set aside</i>. That follows
+ * from the latest state alone, so it does not matter which states the watch has skipped. The delay of a failed task
+ * runs on this client's clock, from the moment when it first saw the task.
  *
  * <p>Every consumer takes the oldest free task whose delay is over. To avoid races, each task has one preferred
  * consumer. That consumer follows from the task's slot (its number within the capacity) and changes with each delivery,
@@ -34,7 +36,9 @@ final class TaskBoard {
     /** How long a consumer leaves a task to the one that ranks before it. */
     static final Duration FALLBACK_DELAY = Duration.ofMillis(10);
 
+    /** The names of the consumers' tickets, in the order of joining. All clients rank the consumers by this order. */
     private final OrderedTickets<String> tickets;
+
     private final Map<Key, Seen> tasks = new HashMap<>();
 
     private final FailureHistory history = new FailureHistory();
@@ -54,6 +58,7 @@ final class TaskBoard {
     void apply(WatchBatch batch, long nowNanos) {
         Map<String, Seen> delayed = new HashMap<>();
         delayed().forEach(seen -> delayed.put(seen.task().id(), seen));
+        // Tasks that vanish were probably finished by others. That matters only if tasks have failed on this client.
         Set<String> gone = history.isEmpty() ? new HashSet<>() : ids();
         if (batch.initial()) {
             tasks.clear();
@@ -107,7 +112,10 @@ final class TaskBoard {
         history.failed(task, nowNanos);
     }
 
-    /** Returns whether the next failure of a free task on this client would not count. See {@link FailureHistory}. */
+    /**
+     * Returns whether the next failure of a free task would not count, because this client is probably at fault: the
+     * task has failed here, and other consumers finish their tasks or have not tried it yet.
+     */
     boolean isSuspect(StoredTask task, long nowNanos) {
         return history.isSuspect(task, tickets.size() > 1, nowNanos);
     }
@@ -125,7 +133,10 @@ final class TaskBoard {
     }
 
     /**
-     * Returns the tasks that a consumer should take now, the oldest first. It never skips a task that could be taken.
+     * Returns the tasks that a consumer should take now, the oldest first. The list ends before the first task that
+     * this consumer must still leave to others, so that it keeps the order.
+     *
+     * @param consumer the name of its ticket
      */
     List<StoredTask> due(String consumer, long nowNanos) {
         int count = Math.max(1, tickets.size());
@@ -204,8 +215,8 @@ final class TaskBoard {
     }
 
     /**
-     * Returns how long a consumer of some rank waits. Each step admits twice as many ranks, so that the last one need
-     * not wait long.
+     * Returns how long a consumer leaves a task to others. Rank 0 is the preferred consumer, which does not wait. Rank
+     * 1 waits one step, ranks 2 and 3 two steps, and so on, so that the last one need not wait long.
      */
     private static long fallbackNanos(int rank) {
         return FALLBACK_DELAY.toNanos() * (Integer.SIZE - Integer.numberOfLeadingZeros(rank));

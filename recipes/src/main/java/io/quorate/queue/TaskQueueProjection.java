@@ -18,7 +18,7 @@ import java.util.Optional;
 /**
  * Computes the {@link TaskQueueSnapshot} of one task queue from the batches of a watch, for {@link TaskQueue#watchAll}.
  * Each consumer has a ticket (an entry that ends with its session), and a task counts as taken while the ticket that it
- * names exists.
+ * names exists. Any other task waits, or is set aside if it has reached its limit of failed deliveries.
  */
 final class TaskQueueProjection implements Projection<TaskQueueSnapshot> {
 

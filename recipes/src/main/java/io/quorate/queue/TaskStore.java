@@ -45,6 +45,14 @@ import java.util.stream.IntStream;
  * Reads and changes the backend entries of one task queue. Each task is one entry, and each change replaces that entry
  * by one with the next version in its key. A task also occupies a numbered <i>slot</i> entry, which enforces the
  * capacity. Safe for use by many threads.
+ *
+ * <p>Waiting tasks are below {@code keys.open()}, beside one ticket (an entry that ends with its session) for each
+ * consumer. Tasks in progress are below {@code keys.taken()}, and name their consumer's ticket. Task keys begin with
+ * {@code ~}.
+ *
+ * <p>A task counts its {@code deliveries}, and how many of them were {@code released} without a failure. The difference
+ * is its failures. At their limit it is <i>exhausted</i>. Without a consumer it is then <i>set aside</i>: it stays
+ * below {@code keys.taken()} and keeps its slot until it is put back or deleted.
  */
 final class TaskStore {
 
@@ -128,6 +136,7 @@ final class TaskStore {
         private CompletableFuture<Void> commit(long number, int slot, Op slotChange) {
             String id = idPrefix(session) + "-" + number;
             boolean here = payload.size() <= MAX_BYTES_HERE;
+            // Version, order, deliveries and releases begin at 0. Readers take the order and the time from the entry.
             StoredTask task = new StoredTask(
                     keys.open(),
                     id,
@@ -148,7 +157,7 @@ final class TaskStore {
             return session.commit(commit.build()).thenApply(done -> null);
         }
 
-        /** Looks for a free slot, beginning at one. */
+        /** Looks for a free slot, beginning at {@code first}. */
         private CompletableFuture<Void> search(long number, int first) {
             return session.list(keys.slots(), Listing.Content.ENTRIES, Read.SYNCED)
                     .thenCompose(listing -> {
@@ -241,6 +250,9 @@ final class TaskStore {
         return remove(session::commit, keysOf(task), guards, changes);
     }
 
+    /**
+     * Returns all keys of a task, its own entry first. {@code payload()} is empty if the payload has a separate entry.
+     */
     private List<Key> keysOf(StoredTask task) {
         List<Key> obsolete = new ArrayList<>(List.of(task.key(), keys.slot(task.slot())));
         if (task.payload().isEmpty()) {
@@ -285,7 +297,10 @@ final class TaskStore {
                         .thenCompose(done -> removeIfEmpty().thenApply(removed -> done)));
     }
 
-    /** Offers a task to the consumers again if it has not changed since the view, and no consumer had it then. */
+    /**
+     * Offers a task to the consumers again if it has not changed since the view, and no consumer had it then. Resets
+     * its counts.
+     */
     CompletableFuture<Boolean> putBack(TaskQueue.Task seen) {
         return seen.consumer().isPresent()
                 ? CompletableFuture.completedFuture(false)
@@ -392,7 +407,10 @@ final class TaskStore {
         return printable("task queue '" + name + "'");
     }
 
-    /** Another backend has the same ids of sessions, so the ids of tasks also contain the generation. */
+    /**
+     * Returns the part of a task's id that identifies the session. Session ids may repeat after a restore or a move to
+     * another backend. Each of those begins a new generation, so the prefix includes its start, unless it is the first.
+     */
     private static String idPrefix(Session session) {
         long generation = Generation.of(session).start();
         long id = session.id().value();

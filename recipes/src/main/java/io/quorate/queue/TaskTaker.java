@@ -43,6 +43,10 @@ import org.slf4j.Logger;
  * tasks, it stops watching and takes them one after another, so that each costs one request. That keeps the order: a
  * consumer that joins takes the first of these tasks, and this client then fails to take it and reads the queue again.
  *
+ * <p>The {@code board} is the local copy of the queue, and {@code open} is the watch that keeps it current. Taking a
+ * task is one commit, which replaces the task's entry by a version that names the ticket. Only one consumer's commit
+ * succeeds. To <i>withdraw</i> a task is to return it without counting the delivery.
+ *
  * <p>Confined to its serial executor, except for {@link #start} and {@link #submit}.
  */
 final class TaskTaker extends Recipe {
@@ -100,6 +104,7 @@ final class TaskTaker extends Recipe {
         this.consumers = WaitQueue.builder(store.name(), store.keys().open())
                 .description("the ticket among the consumers of " + store)
                 .label(LABEL)
+                // Consumers do not exclude each other, so every ticket is granted at once.
                 .rule(all -> GrantRule.Decision.granted())
                 .build(client);
         this.board = new TaskBoard(store.keys().open(), now());
@@ -184,7 +189,11 @@ final class TaskTaker extends Recipe {
         }
     }
 
-    /** Ends a request that does not wait, once the board shows all tasks that were put before the request began. */
+    /**
+     * Ends a request that does not wait, once the board shows all tasks that were put before the request began. Its
+     * mode changes from {@code UNCHECKED} through {@code CHECKING}, while a read brings the board up to date, to
+     * {@code CHECKED}. A request that waits has none of these modes.
+     */
     private void endUnlessWaiting(ConsumerTicket by, TakeRequest request) {
         if (request.mode() == Mode.CHECKED) {
             requests.remove(request);
@@ -397,6 +406,7 @@ final class TaskTaker extends Recipe {
         board.remove(free);
         taking++;
         StoredTask taken = store.taken(free, by.name());
+        // If the task probably fails through the fault of this client, a failure does not count against the task.
         StoredTask afterFailure = board.isSuspect(free, now())
                 ? store.failedOnSuspect(taken, request.settings())
                 : store.failed(taken, request.settings());
@@ -429,6 +439,7 @@ final class TaskTaker extends Recipe {
      */
     private void unread(Delivery delivery, QuorateException cause) {
         taking--;
+        // No caller sees this lease, so it needs neither token nor payload.
         HeldTask held = held(delivery, 0, Bytes.EMPTY);
         delivery.by().add(held);
         held.withdraw();
@@ -450,6 +461,7 @@ final class TaskTaker extends Recipe {
         TakeRequest request = delivery.request();
         HeldTask held = held(delivery, token, payload.orElse(Bytes.EMPTY));
         delivery.by().add(held);
+        // To keep the order, give the task back if an older one is free. trySwap allows that once per request.
         if (isClosed() || (hasOvertaken(delivery.by(), delivery.task()) && request.trySwap())) {
             held.withdraw();
             repeat(request);
@@ -503,6 +515,7 @@ final class TaskTaker extends Recipe {
 
     private void refused(Delivery delivery, StoredTask free, QuorateException cause) {
         taking--;
+        // The key that made the commit fail. The root stands for none.
         Key culprit = cause instanceof CommitFailedException refusal ? refusal.key() : Key.ROOT;
         if (culprit.equals(free.key()) || culprit.equals(delivery.task().key())) {
             // Another consumer was faster, so the other tasks that this client knows may be taken as well.

@@ -45,6 +45,8 @@ public final class AuditLog {
     private static final Key OPERATORS = ROOT.child("operators");
     private static final Key APPLICATIONS = ROOT.child("applications");
     private static final String HEADING = "quorate audit record 1";
+
+    /** The field that only a backup adds, because a restore changes the creation time of a record's entry. */
     private static final String TIME = "time";
 
     /** A name begins with a rising number, which keeps the order when a restore creates old records again. */
@@ -54,8 +56,13 @@ public final class AuditLog {
     private static final long MAX_NUMBER = 999_999_999_999L;
 
     private final String client;
+
+    /** The name of the operator; empty for application code. */
     private final String operator;
+
     private final String reason;
+
+    /** Counts this client's records. It makes their keys unique if two of them get the same rising number. */
     private final AtomicLong written;
 
     /** Creates the log of a client with this owner name. Recipes use {@link RecipeContext#auditLog()} instead. */

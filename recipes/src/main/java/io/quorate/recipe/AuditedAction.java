@@ -34,7 +34,10 @@ public final class AuditedAction {
     private static final Logger log = EscapingLogger.of(AuditedAction.class);
 
     private final AuditLog audit;
+
+    /** False for a routine action of application code, which leaves no record. */
     private final boolean isRecorded;
+
     private final String action;
     private final String target;
     private final String replaced;
@@ -148,7 +151,10 @@ public final class AuditedAction {
         return sent;
     }
 
-    /** Each of these failures means that nothing was committed. */
+    /**
+     * Returns whether the change might succeed without its record, which is the operation after those of the change.
+     * Each of these failures means that nothing was committed, so sending the change again is safe.
+     */
     private static boolean mayBeCausedByRecord(Throwable failure, Commit change) {
         if (failure instanceof CommitFailedException failed) {
             return failed.reason() != CommitFailedException.Reason.GUARD_FAILED

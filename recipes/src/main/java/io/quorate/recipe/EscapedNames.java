@@ -11,16 +11,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Writes any text as one segment of a key. The form is stored, so it must not depend on the release or on the JDK's
- * version of Unicode.
+ * Writes any string as one segment of a key. {@link RecipeKeys} uses it for a recipe name that is not <i>plain</i>,
+ * because it breaks the grammar of keys or is too long. The form is stored, so it must not depend on the release or on
+ * the JDK's version of Unicode.
  *
- * <p>A character that a segment cannot have becomes {@code %} and four hexadecimal digits. A text that is too long is
+ * <p>A character that a segment cannot have becomes {@code %} and four hexadecimal digits. A string that is too long is
  * first abbreviated to its beginning and its SHA-256. The abbreviation contains {@code //}, so it is no plain name, and
- * tools can use it in place of the text.
+ * tools can use it in place of the string.
  */
 final class EscapedNames {
 
-    /** No plain name has this ending, because its {@code ~} is written {@code ~0}. */
+    /** Ends each escaped name. The key of a plain name never ends so, because it has {@code ~0} for each {@code ~}. */
     private static final String MARK = "~2";
 
     private static final int KEPT_CHARACTERS = 32;

@@ -62,7 +62,10 @@ public final class Failures {
         }
     }
 
-    /** Returns the failure without the wrapper that dependent stages add. */
+    /**
+     * Returns the failure without the wrapper that dependent stages add. Anything but a {@link QuorateException}, even
+     * {@code null}, becomes an {@link OutcomeUnknownException}.
+     */
     public static QuorateException of(@Nullable Throwable failure) {
         Throwable cause = failure == null ? null : cause(failure);
         if (cause instanceof QuorateException known) {

@@ -21,8 +21,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Reads the {@link Generation} entries of a session's namespace and of the namespaces above it, and reports when one of
- * them changes. A change means that a restore or a move of the data has begun or ended, so the client must give up the
- * session. Confined to the session's event loop, except for {@link #start}.
+ * them changes. Such an entry says whether the data may be used, and how its revisions are shifted. A namespace without
+ * one has {@link Generation#FIRST}. A change means that a restore or a move of the data has begun or ended, so the
+ * client must give up the session. Confined to the session's event loop, except for {@link #start}.
  */
 @ForAuthors
 public final class GenerationWatch {
@@ -31,6 +32,8 @@ public final class GenerationWatch {
     private final Runnable onChange;
     private final CompletableFuture<List<Optional<Generation>>> loaded = new CompletableFuture<>();
     private final List<Optional<Generation>> found = new ArrayList<>();
+
+    /** The number of namespaces whose first batch has not arrived. */
     private final AtomicInteger missing = new AtomicInteger();
 
     private GenerationWatch(Session session, Runnable onChange) {
@@ -58,7 +61,7 @@ public final class GenerationWatch {
     }
 
     /**
-     * Returns the generation that counts below some nested namespaces, the outermost first.
+     * Merges the result of {@link #start} into the one generation that applies to the innermost namespace.
      *
      * @throws BackendUnavailableException if one of them cannot be read
      */

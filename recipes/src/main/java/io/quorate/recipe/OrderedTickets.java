@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Keeps the tickets of one queue in the order of their creation, from the batches of a watch on its subtree. Used by
- * one thread at a time.
+ * Keeps the tickets of one queue in the order of their creation, from the batches of a watch on its subtree. A ticket
+ * is a child of the queue's key whose name has the form that is reserved for tickets; other entries are ignored. Used
+ * by one thread at a time.
  *
  * @param <T> the decoded form of a ticket
  */

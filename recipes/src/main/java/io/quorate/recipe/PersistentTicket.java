@@ -109,6 +109,7 @@ public final class PersistentTicket {
         Bytes sent = value;
         CompletableFuture<List<Ticket>> sentRequest;
         try {
+            // This ticket waits for no other, so it needs no list of those ahead (false).
             sentRequest = on.enqueueAll(List.of(queue), label, sent, false);
         } catch (RuntimeException e) {
             sessions.retry(Failures.of(e));
@@ -197,6 +198,7 @@ public final class PersistentTicket {
 
         @Override
         public void onBatch(WatchBatch batch) {
+            // The watch covers one entry. An empty first batch means that it was deleted before the watch began.
             boolean isGone = batch.changes().isEmpty()
                     ? batch.initial()
                     : batch.changes().get(0) instanceof WatchBatch.Change.Removed;

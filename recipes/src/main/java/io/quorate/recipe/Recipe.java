@@ -38,7 +38,11 @@ public abstract class Recipe implements RecipeHandle {
     private final SerialExecutor serialExecutor;
     private final Executor callbacks;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.NEW);
+
+    /** Completes after {@link #whenStopped()}: the user's tasks have ended. {@link #close()} waits only for this. */
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+    /** Completes when the recipe's entries are gone as well. {@link #closeAsync()} returns a copy. */
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** The last exception that a task of the serial executor has thrown. */

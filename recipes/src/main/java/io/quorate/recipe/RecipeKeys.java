@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  * <p>Names often come from user input. The keys of two names never lie below each other, so that no name reaches into
  * the queue or the entries of another one: every segment but the last ends with {@code ~}, and no last segment does.
  * The lock {@code orders/42} is the queue {@code /locks/orders~/42}. A {@code ~} in a name is written {@code ~0}, and
- * {@code ~1} marks a segment that would otherwise read as a ticket.
+ * {@code ~1} marks a segment that would otherwise read as a ticket, which is a holder's or waiter's entry directly
+ * below a queue.
  */
 @ForAuthors
 public final class RecipeKeys {
@@ -83,6 +84,7 @@ public final class RecipeKeys {
 
     /** The caller sees neither the namespace above a queue nor the tickets below it, so the message names the name. */
     private static void ensureRoomForTickets(Key namespace, String name, String queue) {
+        // The empty string before the leading slash counts for the segment of the ticket.
         int depth = namespace.segments().size() + queue.split("/", -1).length;
         int bytes = (namespace.isRoot() ? 0 : namespace.sizeInBytes())
                 + Bytes.utf8(queue).size()

@@ -87,6 +87,7 @@ public final class SessionLoop {
     public void retry(QuorateException cause) {
         if (cause instanceof SessionExpiredException
                 || (context.isClosed() && cause instanceof SessionClosedException)) {
+            // If the client is closed, this request fails too, and that closes the loop.
             connect();
         } else if (!isClosed && !isConnecting) {
             pause(cause);

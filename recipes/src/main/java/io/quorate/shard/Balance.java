@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the next {@link Plan}, the assignment of shards to members, from the present members and the previous plan.
- * The same arguments always give the same plan.
+ * The same arguments always give the same plan. A plan has one slot for each member, which lists its shards. The slot
+ * of an absent member is <i>reserved</i> for its return: its shards stay in it, and take no part in the balancing. A
+ * member is identified by the revision at which it joined. Weight 0 means that it takes no shards, for example because
+ * it is leaving.
  *
  * <p>Members get shards in proportion to their weights, and the fewest possible shards move. Shards without an owner
  * are assigned at once, and so are those that their member declines because they fail there. The number of other moves
@@ -44,7 +47,10 @@ final class Balance {
         private final int loadElsewhere;
         private final TreeSet<Integer> owned;
 
-        /** Its shards that may fail everywhere. They do not count, so that their moves cause no other moves. */
+        /**
+         * Its shards that several members decline, or that it declines itself and must keep. They may fail everywhere.
+         * They are not in {@code owned} and do not count towards the target, so that their moves cause no other moves.
+         */
         private final List<Integer> uncounted = new ArrayList<>();
 
         /** Whether it declines a shard that no other member declines. Further shards would probably fail too. */
@@ -70,6 +76,7 @@ final class Balance {
             return target - owned.size();
         }
 
+        /** Returns its shards per weight if it took one more. */
         private double load() {
             return (owned.size() + uncounted.size() + 1.0) / weight;
         }
@@ -178,7 +185,11 @@ final class Balance {
                         .thenComparing(share -> !share.declined.isEmpty())
                         .thenComparingDouble(Share::load))
                 .orElseThrow();
+        // A move is promising if the best member declines nothing, or at least not this shard. A shard that many
+        // decline needs the former.
         boolean isPromising = best.declined.isEmpty() || (!best.declined.contains(shard) && declines < MAX_DECLINES);
+        // The shard moves if it has no member, if its member takes no shards, or if that one declines it and a move is
+        // promising.
         Share to = from == null || from.weight == 0 || (from.declined.contains(shard) && isPromising) ? best : from;
         (from == null ? unassigned : from.owned).remove(shard);
         (declines > 1 || to.declined.contains(shard) ? to.uncounted : to.owned).add(shard);
@@ -192,6 +203,8 @@ final class Balance {
         List<Share> sharing =
                 new ArrayList<>(shares.stream().filter(share -> share.isPresent).toList());
         boolean hasHealthy = takers().anyMatch(share -> !share.isSuspect);
+        // A suspect member gets no further shards while a healthy one exists. Fix its target at the shards that it has,
+        // and divide the rest again among the others.
         List<Share> capped;
         do {
             divideAmong(sharing);

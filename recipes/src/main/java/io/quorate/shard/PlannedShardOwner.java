@@ -37,6 +37,10 @@ import org.slf4j.Logger;
  * the shards to them. It runs an election ({@link ServedShard}) for each shard that the plan gives this instance, and
  * hands over those that the plan gives to others.
  *
+ * <p>A member is a ticket (an entry that ends with its session), identified by the revision at which it joined. The
+ * ticket's value, the <i>note</i>, states the member's weight and the shards that it declines because they fail here.
+ * Every member also runs a {@link Planner}, which rewrites the plan from these notes.
+ *
  * <p>Any thread may call the public methods. Only the serial executor changes the state. Other threads read the
  * volatile, atomic and concurrent fields.
  */
@@ -72,6 +76,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
     /** Whether the owner is closed, and serves each shard until another instance waits for it. */
     private boolean isHandingOver;
 
+    /** Whether closing is in its last phase: the owner leaves all shards at once, and then ends its membership. */
     private boolean isLeavingAll;
 
     /** Whether the backend is there, but refuses to show the plan. */
@@ -212,7 +217,10 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
         }
     }
 
-    /** Shows later members with the same name that this one is alive, see {@link Succession}. */
+    /**
+     * Shows later members with the same owner name that this one is alive. Until then the planners assume that such a
+     * member is this process after a restart, and give it no shards of its own.
+     */
     private void acknowledgeNamesakes() {
         String own = context().sessionOptions().ownerName();
         for (ShardMember member : view.members()) {
@@ -317,6 +325,10 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
         return entriesGone;
     }
 
+    /**
+     * Returns whether closing should wait for successors. With a return grace it should not: the shards then stay
+     * reserved for the restart of this instance.
+     */
     private boolean othersCanTakeOver() {
         return watch.isConnected()
                 && settings.returnGrace().isZero()

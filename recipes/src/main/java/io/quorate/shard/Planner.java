@@ -30,7 +30,12 @@ import org.slf4j.Logger;
  * the service. Every member runs a planner: the one that joined first at once, and the others after a pause, in case it
  * does not. If two of them commit a plan at the same time, one fails and plans again.
  *
- * <p>Confined to the serial executor of the owner, except for {@link #refusal()}.
+ * <p>The plan only says which member should compete for a shard. An election decides the shard's <i>owner</i>, so the
+ * owners lag behind the plan. A member is identified by the revision at which it joined. It <i>fits</i> a number of
+ * shards if it is configured with that number. Weight 0 means that it takes no shards, for example because it is
+ * leaving. The shards of an absent member stay reserved for a time, which the plan stores.
+ *
+ * <p>Confined to the serial executor of its {@link PlannedShardOwner}, except for {@link #refusal()}.
  */
 final class Planner {
 
@@ -70,6 +75,12 @@ final class Planner {
     /** Set while the plan has another number of shards and no member with that number is present. */
     private @Nullable Vacancy vacancy;
 
+    /**
+     * Since when this member has seen that the plan's members are absent. The wait restarts if the plan names other
+     * members, or if this member has joined again, for example after an outage.
+     *
+     * @param observer the revision at which this member joined
+     */
     private record Vacancy(List<Long> absent, long observer, long sinceNanos) {}
 
     /** The remaining moves that {@link #SPREADS_PER_JOIN} allows. */
@@ -77,7 +88,10 @@ final class Planner {
 
     private boolean isClosed;
     private boolean isCommitting;
+
+    /** Whether the last planning found shards whose owner is not yet the planned member. */
     private boolean isMoving;
+
     private volatile @Nullable Throwable refusal;
 
     /**
@@ -116,6 +130,7 @@ final class Planner {
         if (!isCommitting) {
             view.plan().ifPresent(plan -> loads.put(name, plan, view.members()));
         }
+        // Counts the members that joined earlier and plan before this one.
         int before = 0;
         for (ShardMember member : members()) {
             if (member.joined() == self.getAsLong()) {
@@ -128,7 +143,7 @@ final class Planner {
                 }
                 return;
             }
-            // A member that leaves may have closed its other services, and no longer knows their loads.
+            // Weight 0 never plans first: a leaving member may have closed its other services and lost their loads.
             before += member.weight() > 0 ? 1 : 0;
         }
     }
@@ -193,7 +208,7 @@ final class Planner {
         }
     }
 
-    /** Considers the other services for the last time, unless that moves another shard. */
+    /** Plans again once the other services have reacted to a join. Drops the remaining spreads when no shard moves. */
     private void settled() {
         replan();
         if (!isCommitting && !isMoving) {
@@ -213,6 +228,8 @@ final class Planner {
         if (plan != null) {
             return plan.shards() == shards;
         }
+        // The plan is missing or unreadable. Keep an unreadable one while a member of a newer release, which may have
+        // written it, is present. Also wait while a member with another number of shards still owns a shard.
         boolean isUnreadable = view.planEntry().flatMap(Entry::optionalValue).isPresent();
         return view.members().stream()
                 .noneMatch(member ->
@@ -225,7 +242,8 @@ final class Planner {
 
     /**
      * Returns whether the members of a plan with another number of shards have had the time to return. After an outage
-     * or a restart, an instance with a wrong number may merely be the first one that is back.
+     * or a restart, an instance with a wrong number may merely be the first one that is back. During the wait, this
+     * method sets a timer and stores the remaining reservation times when that is due.
      */
     private boolean isAbandoned(Plan plan) {
         List<Long> absent = plan.slots().stream().map(Plan.Slot::member).toList();
@@ -274,7 +292,7 @@ final class Planner {
                 }));
     }
 
-    /** Returns the plan that the owners follow by themselves, for a service whose plan is missing. */
+    /** Returns a plan that gives each shard to its present owner. It is the starting point if no stored plan fits. */
     private Plan actual(List<ShardMember> members) {
         BitSet seen = new BitSet();
         List<Plan.Slot> slots = new ArrayList<>();

@@ -38,7 +38,10 @@ final class Reservations {
     private final Ticker ticker;
     private final Timer timer;
     private final Runnable onDue;
+
+    /** The countdowns of the absent members, each identified by the revision at which it joined. */
     private final Map<Long, Countdown> byMember = new HashMap<>();
+
     private final Set<Long> expired = new HashSet<>();
     private boolean isCheckpointDue;
 
@@ -119,6 +122,7 @@ final class Reservations {
         }
     }
 
+    /** Returns whether the member has restarted with another number of shards. It then cannot use its reservation. */
     private static boolean hasReturnedWithOtherShards(Plan.Slot slot, Plan plan, List<ShardMember> members) {
         return members.stream().anyMatch(member -> member.name().equals(slot.name()) && !member.fits(plan.shards()));
     }

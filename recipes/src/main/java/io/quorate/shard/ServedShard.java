@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One shard that the plan has assigned to this instance. It runs the shard's leader election, with the user's task as
  * the leader's work, until the shard is handed over. It reports failures of the task and of the election to
- * {@link ShardFailures}.
+ * {@link ShardFailures}, which decides when this instance <i>declines</i> the shard, so that the plan moves it: after
+ * repeated calls of {@code failed}, and at once after {@code blocked}. A <i>claim</i> is an attempt to join the
+ * election.
  *
  * <p>Confined to the serial executor of the owner, except for {@link #owned()} and {@link #isOnTaskThread()}. The
  * task's thread reports its begin and end through that executor.
@@ -40,6 +42,7 @@ final class ServedShard {
     /** The run whose task this shard still waits for. */
     private @Nullable Run running;
 
+    /** The most recent run, even if it has ended. Other threads read it. */
     private volatile @Nullable Run latest;
 
     /**
@@ -162,6 +165,11 @@ final class ServedShard {
         }
     }
 
+    /**
+     * Records the end of a task.
+     *
+     * @param byItself whether it ended without a request to stop. Only then does its failure count
+     */
     private void ended(Run run, boolean byItself, @Nullable Throwable failure) {
         if (run == running) {
             running = null;
@@ -171,6 +179,7 @@ final class ServedShard {
         if (byItself && failure != null) {
             owner.failures().failed(index, failure);
         } else if ((byItself && !run.hasSteppedDown) || (run.isOverdue && run == latest)) {
+            // The task has returned normally, or has stopped hanging. Either clears the failures of the shard.
             owner.failures().forget(index);
         }
     }

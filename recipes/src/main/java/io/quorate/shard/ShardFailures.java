@@ -60,14 +60,22 @@ final class ShardFailures {
     private final Map<Integer, Long> runningSince = new HashMap<>();
 
     private boolean isPausing;
+
+    /** Whether a pause has ended with declined shards. The probation runs from {@code pauseEndedNanos}. */
     private boolean hasPaused;
+
     private long pauseEndedNanos;
     private boolean isClosed;
     private volatile SortedMap<Integer, Throwable> causes = Collections.emptySortedMap();
 
     /** The recent failures of one shard. */
     private final class Failure {
+
+        /**
+         * Ends the failure once a task has run long enough or, after the shard was left, calls {@code acceptUnserved}.
+         */
         private final Timer timer = new Timer(context, serialExecutor);
+
         private Throwable cause;
         private int inARow;
         private long lastNanos;
@@ -145,14 +153,14 @@ final class ShardFailures {
         runningSince.remove(shard);
     }
 
-    /** Called when a task or a claim has failed. */
+    /** Called when a task has failed, or an attempt to join the election of its shard. */
     void failed(int shard, Throwable cause) {
         record(shard, cause, isOnProbation());
     }
 
     /**
-     * Called when a task gives up its shard. The plan returns the shard to this instance, so a repetition counts as a
-     * failure.
+     * Called when a task gives up its shard. The plan still assigns it to this instance, which gets it back. So the
+     * first call is only noted, but another one soon after it, or one on probation, counts as a failure.
      */
     void steppedDown(int shard) {
         Failure known = failures.get(shard);
@@ -168,7 +176,7 @@ final class ShardFailures {
         }
     }
 
-    /** Called when this instance cannot try a shard again for a while. */
+    /** Called when this instance cannot try a shard again for a while. Declines the shard at once. */
     void blocked(int shard, Throwable cause) {
         record(shard, cause, true);
     }

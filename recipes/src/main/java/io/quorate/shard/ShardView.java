@@ -26,7 +26,10 @@ final class ShardView {
 
     private final ShardKeys keys;
     private final OrderedTickets<ShardMember> members;
+
+    /** The election queue of each shard. The first contender owns the shard, and the others wait for it. */
     private final Map<Integer, OrderedTickets<Contender>> owners = new HashMap<>();
+
     private @Nullable Entry planEntry;
     private @Nullable Plan plan;
 
@@ -102,7 +105,10 @@ final class ShardView {
         return queue == null ? Optional.empty() : queue.first();
     }
 
-    /** Returns the shards that the plan gives to a member that declines them. No instance serves these. */
+    /**
+     * Returns the shards that the plan gives to a member that declines them, because they fail there. No instance
+     * serves these.
+     */
     Set<Integer> unserved() {
         Set<Integer> unserved = new HashSet<>();
         for (ShardMember member : members()) {

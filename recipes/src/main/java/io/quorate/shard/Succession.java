@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Matches the present members of a sharded service to the slots of the previous {@link Plan}, as the first step of
  * {@link Balance}. A slot holds the shards of one member. A restarted member inherits the slot of its predecessor with
- * the same owner name.
+ * the same owner name. A member is identified by the revision at which it joined, so a restart makes a new member.
  *
  * <p>A process that restarts often joins before its old session has ended. So a new member gets no slot while an
- * earlier one with its name has not acknowledged it. If that one is alive, it does so at once, and both get shards.
- * Otherwise its session ends, and the new member inherits its slot.
+ * earlier one with its name has not acknowledged it, by storing the new member's revision in its own entry. If that one
+ * is alive, it does so at once, and both get shards. Otherwise its session ends, and the new member inherits its slot.
  */
 final class Succession {
 
@@ -60,6 +60,7 @@ final class Succession {
             if (owner != null) {
                 slots.add(slot(owner, slot.owned(), mayHaveCrashed(owner) ? slot.restarts() : 0));
             } else if (heir != null) {
+                // In a crash loop the slot is dropped, so that its shards go to other members.
                 if (slot.restarts() < MAX_RESTARTS || !mayHaveCrashed(heir)) {
                     withoutSlot.remove(heir.joined());
                     slots.add(slot(heir, slot.owned(), mayHaveCrashed(heir) ? slot.restarts() + 1 : 0));
@@ -88,7 +89,10 @@ final class Succession {
                 .orElse(null);
     }
 
-    /** Returns whether a member and another one may be two runs of the same instance. */
+    /**
+     * Returns whether a member and a present namesake may be two runs of one instance, because the earlier one has not
+     * acknowledged the later one. The earlier one has then probably crashed, and its session has not expired yet.
+     */
     private boolean mayHaveCrashed(ShardMember member) {
         return namesakes(member.name()).stream()
                 .anyMatch(other -> other.mayHaveRestartedAs(member) || member.mayHaveRestartedAs(other));

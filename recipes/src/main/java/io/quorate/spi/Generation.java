@@ -39,7 +39,10 @@ public record Generation(State state, long offset, long start, String source, St
     /** The generation of a namespace without the entry. */
     public static final Generation FIRST = new Generation(State.ACTIVE, 0, 0, "", "");
 
-    /** No generation begins above this revision. Ids are 1,024 times as large, and JSON numbers have 53 bits. */
+    /**
+     * No generation begins above this revision. Tokens then fit into the 53 bits of a JSON number, and ids, which are
+     * 1,024 times as large, into a {@code long}.
+     */
     public static final long MAX_START = 1L << 52;
 
     private static final Instant CLOCK_START = Instant.parse("2026-01-01T00:00:00Z");
@@ -104,7 +107,10 @@ public record Generation(State state, long offset, long start, String source, St
         return new Generation(next, offset, start, nextSource, nextLocation);
     }
 
-    /** Returns the generation that counts for clients if this one lies below another one. */
+    /**
+     * Returns the generation that applies to this one's namespace, given that of a namespace above it. An outer state
+     * other than {@code ACTIVE} prevails, and so does the larger offset and start.
+     */
     public Generation below(Generation outer) {
         Generation decisive = outer.state == State.ACTIVE ? this : outer;
         return new Generation(

@@ -66,8 +66,13 @@ final class Additions {
     private boolean isBusy;
 
     // The round that is under way owns the following fields.
+    /** The result of this client's last commit; revision 0 before the first. */
     private Known last = new Known(0, 0);
+
+    /** Whether the next round reads the number instead of assuming {@code last}. */
     private boolean readsFirst = true;
+
+    /** Whether that read must be linearizable, because all additions of a round seemed to overflow. */
     private boolean needsLatest;
 
     /**

@@ -34,7 +34,8 @@ final class ReservedIds implements IdGenerator {
     private final ReentrantLock lock = new ReentrantLock();
 
     // Guarded by the lock. A block is represented by its first id. The current block has the ids from next to end,
-    // exclusive; "requested" counts the reservations in flight.
+    // exclusive. "lastBlock" is the highest block so far, or 0; "ahead" is the number of spare blocks to keep;
+    // "requested" counts the reservations in flight.
     private final Deque<Long> blocks = new ArrayDeque<>();
     private final Deque<CompletableFuture<Long>> waiting = new ArrayDeque<>();
     private long next;

@@ -30,6 +30,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Call {@link #checkNotInvalidated}, {@link #readMeta} and, unless the directory {@link #isEmpty},
  * {@link #readHistory}, in this order and on one thread. They fill the fields. A change of several files is
  * <i>announced</i> in the meta value before it begins, so that a crash in the middle does not look like damage.
+ *
+ * <p>The log is a sequence of files, the <i>segments</i>. Segments and snapshots have an index in their names, so
+ * sorted names are in log order. The <i>meta value</i> has the identity and the promises of the member, and is stored
+ * twice, in two <i>slots</i>. Its <i>mark</i> is an index up to which the log was durable. The announced changes are
+ * the truncation of the log, and the <i>installation</i> of a received snapshot, which replaces the log.
  */
 final class Examination implements Closeable {
     private static final int MAX_REASON = 1024;
@@ -51,10 +56,16 @@ final class Examination implements Closeable {
     private @Nullable Meta meta;
     int damagedMetaSlots;
 
+    /** The newest snapshot whose whole content is intact. */
     @Nullable
     SnapshotInfo newest;
 
+    /**
+     * The state of the bytes after the last record; {@code null} without a log, or if an announced truncation ends
+     * there.
+     */
     TailInspection.@Nullable Finding tail;
+
     /** Whether {@link #newest} still has to replace the log. */
     boolean installationUnfinished;
 
@@ -169,6 +180,10 @@ final class Examination implements Closeable {
         }
     }
 
+    /**
+     * Returns whether the announced snapshot has its final name already. If not, the old log is untouched and still
+     * counts.
+     */
     private boolean installationIsUnfinished() {
         UnfinishedChange unfinished = meta().unfinished();
         if (unfinished.kind() != UnfinishedChange.Kind.INSTALLATION) {
@@ -186,6 +201,7 @@ final class Examination implements Closeable {
 
     private void openSegments() throws IOException {
         for (String name : names) {
+            // A segment that begins right after the truncation stays, as the empty last one.
             if (Names.isSegment(name) && Names.indexIn(name) > limitOfTruncation() + 1) {
                 surplusSegments.add(name);
             } else if (Names.isSegment(name)) {

@@ -29,6 +29,10 @@ import java.util.function.LongSupplier;
 /**
  * Examines the data directory of a stopped member, and salvages a damaged one. The command {@code quorate log} uses
  * only this class of the storage. A run blocks on the disk, and locks the directory against members.
+ *
+ * <p>An ensemble's directory has a subdirectory for each member, and a marker file for each member that has
+ * <i>started</i>, that is, may have acknowledged writes. The <i>incarnation</i> is the number of a member's disk, and
+ * rises whenever its content is replaced. A <i>quarantine</i> sets all files of a damaged directory aside.
  */
 public final class LogTool {
 
@@ -53,6 +57,8 @@ public final class LogTool {
     }
 
     private static final int LONGEST_BODY = 16 << 20;
+
+    /** The default sizes of segments, but longer records and no reserve of disk space. */
     private static final LogLimits LIMITS = new LogLimits(64 << 20, 1 << 20, LONGEST_BODY, 3, 0);
 
     private final Consumer<String> out;

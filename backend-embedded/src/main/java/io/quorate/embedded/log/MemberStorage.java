@@ -42,6 +42,12 @@ import org.slf4j.Logger;
  * <p><b>Failure.</b> After a {@link StorageFailedException}, every later call throws it, too. Only closing the storage
  * and opening the directory again shows what is durable. After a {@link StorageFullException} or an
  * {@link IllegalArgumentException}, the storage remains usable.
+ *
+ * <p><b>Terms.</b> The log is a sequence of files, the <i>segments</i>. The meta value has the promised epoch and the
+ * right to vote. Its <i>mark</i> is an index up to which the log was durable, and recovery takes a shorter log for
+ * damage. {@code Meta.withLog} sets the mark, and announces a change of several files that recovery must complete after
+ * a crash. The space is <i>low</i> when the reserve is not free, and <i>tight</i> earlier: when one more snapshot could
+ * leave too little.
  */
 public final class MemberStorage implements Closeable {
     private static final Logger LOG = EscapingLogger.of(MemberStorage.class);

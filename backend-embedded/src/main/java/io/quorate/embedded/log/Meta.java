@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * twice, in two files of one sector each, the <i>slots</i>.
  *
  * @param sequence the number of this value. The slot with the larger one is newer.
- * @param boots the number of starts in this incarnation
+ * @param boots the number of starts in this incarnation, that is, since the disk's content was last lost or replaced
  * @param bootstrapped whether this member has taken part in the first start of its cluster
  * @param votingStatus whether the files allow the member to vote
  * @param mark an index up to which the log was durable when this was written
@@ -123,6 +123,7 @@ public record Meta(
                 sequence, identity, boots, memberList, accepted, bootstrapped, votingStatus, mark, unfinished, value);
     }
 
+    /** Returns the same facts with another {@code mark} and another unfinished change. */
     Meta withLog(long index, UnfinishedChange change) {
         return new Meta(
                 sequence, identity, boots, memberList, accepted, bootstrapped, votingStatus, index, change, format);

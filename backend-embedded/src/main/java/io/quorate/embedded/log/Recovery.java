@@ -23,6 +23,11 @@ import org.slf4j.Logger;
  * <p>It changes nothing before it has read everything and found it intact. It then writes and forces all data that it
  * relies on again, because the page cache may contain more than the disk. An instance serves one call of
  * {@link #recover}.
+ *
+ * <p>The meta value, with the member's identity and promises, is stored in two files, the <i>slots</i>. It announces a
+ * truncation or the installation of a received snapshot before that begins. The <i>incarnation</i> is the number of the
+ * member's disk, and rises whenever its content is lost. An {@code AMNESIAC} member may lack acknowledged records, and
+ * does not vote until a leader has sent it everything.
  */
 final class Recovery {
     private static final Logger LOG = EscapingLogger.of(Recovery.class);
@@ -38,7 +43,11 @@ final class Recovery {
         this.found = new Examination(disk, config.limits(), false);
     }
 
-    /** Opens the directory. Changes nothing if the {@link Examination} throws an exception. */
+    /**
+     * Opens the directory. Changes nothing if the {@link Examination} throws an exception.
+     *
+     * @param quarantined the damage for which the caller has just called {@link #quarantine}, if any; for the report
+     */
     MemberStorage recover(Closeable lock, @Nullable CorruptStorageException quarantined) throws IOException {
         try {
             found.checkNotInvalidated();

@@ -7,7 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Replaces all live files by staged ones, and keeps the old files under other names.
+ * Replaces all <i>live</i> files of a data directory, which a member reads at its start, by <i>staged</i> ones, which
+ * the caller has written under names with a prefix. It keeps the old files under other names. Quarantine and salvage
+ * use it.
  *
  * <p>A durable marker file names the current step: moving the old files aside, or moving the new ones in. So the next
  * start continues after a crash, and never uses a mixture.
@@ -34,7 +36,11 @@ final class Replacement {
         }
     }
 
-    /** Replaces the files. The content of all staged files must be durable. */
+    /**
+     * Replaces the files. The content of all staged files must be durable.
+     *
+     * @param oldIncarnation the number of the replaced disk content, which becomes a part of the names of the old files
+     */
     void replace(long oldIncarnation) throws IOException {
         // Otherwise a power cut could keep the marker and lose the name of a staged file.
         disk.forceDirectory();

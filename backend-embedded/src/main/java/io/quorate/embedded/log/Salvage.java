@@ -228,6 +228,7 @@ final class Salvage {
         target.reserve(bytes, limits);
         ByteBuffer out = ByteBuffer.allocate(bytes);
         long offset = target.end();
+        // Each record claims that all earlier ones are durable. That holds by the time the staged file gets its name.
         target.encode(record, record.index() - 1, out);
         target.write(out.flip(), offset);
         return target;

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After {@link #open}, call {@link #scan} to find the records. To append, call {@link #reserve}, {@link #encode} and
  * {@link #write} in this order, and force the file. Not thread-safe.
+ *
+ * <p>A record's <i>point</i> is its epoch, its index, and a hash of the history up to it. Each record stores the hash
+ * of the previous one, and the header has the point before the first. Each record also stores the index up to which the
+ * log was durable when it was written, so that recovery can tell an interrupted write from damage.
  */
 final class Segment implements Closeable {
     /** The longest write of recovery and preallocation. */
@@ -34,7 +38,10 @@ final class Segment implements Closeable {
     final SegmentHeader header;
     final DiskFile file;
     final LogRecordCodec codec;
+
+    /** The file offset of every 64th record, by its number within this segment. */
     private final SparseIndex index = new SparseIndex();
+
     private long size;
     private long used;
     private long end = Sectors.SIZE;

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  * dropped. Its proof is a missing sector, that is, one with the preallocated zeros where the record had other content.
  * In addition, no later record may have been written after an fsync that covered the torn one. Everything else is
  * damage. Scan the segment before {@link #inspect}.
+ *
+ * <p>A record begins with a <i>prefix</i>, which lies within one sector and has its own checksum. The prefix gives the
+ * length of the record, and how many of its sectors are all zeros by content. Only more zero sectors than that prove a
+ * missing one. Each record also stores the index that was {@code durable} when it was written.
  */
 final class TailInspection {
 

@@ -19,6 +19,10 @@ import java.util.List;
  *
  * <p>Confined to the storage's thread. Most methods may block on the disk. {@link #append} and {@link #sync} are
  * separate calls, so that one fsync serves several appends.
+ *
+ * <p>The records are in a sequence of files, the <i>segments</i>. Only the last one, the <i>tail</i>, grows, and the
+ * others are <i>complete</i>. A record's <i>point</i> is its epoch, its index, and a hash of the history up to it.
+ * After the first I/O failure, {@code failStop} makes every later append, sync and read throw.
  */
 public final class TransactionLog {
 
@@ -30,7 +34,10 @@ public final class TransactionLog {
     private final FailStop failStop;
     private final MetaStore meta;
     private final List<Segment> segments;
+
+    /** Encoded records that are not written yet. The end of the tail includes them already. */
     private ByteBuffer pending = ByteBuffer.allocate(0);
+
     private LogPoint durable;
 
     /** Creates a log from segments that recovery has made durable: at least one, oldest first. */

@@ -52,6 +52,7 @@ final class DiskGuard {
         /** The estimated memory of a record besides its payload. */
         private static final long RECORD_BYTES = 64;
 
+        /** One append. The generation rises with each change of role, after which a truncation may reuse indexes. */
         private record Appending(long generation, long lastIndex, long bytes) {}
 
         private final ArrayDeque<Appending> appending = new ArrayDeque<>();
@@ -106,8 +107,12 @@ final class DiskGuard {
     /** The ticks for which a snapshot may still take space that it is about to free. */
     private int compactingTicks;
 
+    /** The ticks until the last announcement that writes are refused expires. */
     private int refusalTicks;
+
     private boolean aside;
+
+    /** Whether this follower has left because of its backlog, and has not caught up yet. */
     private boolean behind;
 
     DiskGuard(Member member, MemberStore store) {
@@ -146,7 +151,7 @@ final class DiskGuard {
         refusalTicks = NOTICE_TICKS;
     }
 
-    /** As a follower, reports to the leader how much room this member has. */
+    /** As a follower, reports to the leader whether the disk space is low, and how much state the heap can hold. */
     void reportRoom() {
         boolean low = store.health().spaceLow();
         member.serving().sendToLeader(new PeerMessage.Room(low, member.heap.own));
@@ -159,7 +164,11 @@ final class DiskGuard {
         member.heap.followerReports(id, room.stateBytes());
     }
 
-    /** Handles the leader's notice that the others form a quorum without this member. */
+    /**
+     * Handles the leader's notice that the others form a quorum without this member. The member stands aside only if
+     * its disk is full, or its reserve is <i>exhausted</i> (less than an eighth is left) and no snapshot is about to
+     * free space. It returns when a quarter of the reserve is free (<i>replenished</i>).
+     */
     void standAside() {
         StoreHealth health = store.health();
         if (health.full() || (health.space().isExhausted() && compactingTicks == 0)) {

@@ -31,7 +31,9 @@ import java.util.stream.IntStream;
  *
  * <p>It also keeps the marker files (<i>notes</i>) outside the log up to date, which must survive damage to the log:
  * whether the member has taken part in a cluster, whether the members have changed, and whether it is the only voter.
- * Confined to the storage's thread.
+ * The only voter refuses to start with damaged or lost files, whereas any other member starts empty and copies from its
+ * leader. The <i>roster</i> is the list of members, their disks and the format, as the log records them. Its list is
+ * empty until a record changes the initial members. Confined to the storage's thread.
  */
 class DurableRecovery {
 
@@ -43,6 +45,8 @@ class DurableRecovery {
     final int member;
     private final LongSupplier wallMillis;
     private final int newestFormat;
+
+    /** Whether the member has neither data nor a vote, has promised nothing, and is not marked as started. */
     private boolean hasOnlyWaited;
 
     DurableRecovery(EnsembleDirectory ensemble, int member, LongSupplier wallMillis, int newestFormat) {
@@ -62,7 +66,7 @@ class DurableRecovery {
             noteMemberList(storage);
             noteStart(storage, config.bootstrap());
             LogPoint point = storage.newestSnapshot().map(SnapshotInfo::point).orElse(LogPoint.GENESIS);
-            // Which disks count is a part of the state, which is read later.
+            // The roster is a part of the state, so read() adds it later.
             Outline outline = new Outline(
                     storage.promise(), point, storage.meta().identity().incarnation());
             return new Found(storage, outline, damage(storage));
@@ -73,7 +77,8 @@ class DurableRecovery {
     }
 
     /**
-     * A directory in which a member has only waited for data stays as good as empty, so it can still begin a cluster.
+     * Marks the member as started, unless it has only waited for data. Such a directory stays as good as empty, so it
+     * can still begin a cluster, and then gets its vote here.
      */
     private void noteStart(MemberStorage storage, boolean beginsCluster) throws IOException {
         hasOnlyWaited = !storage.mayVote()
@@ -97,6 +102,7 @@ class DurableRecovery {
         }
     }
 
+    /** Stores a hash of the initial members at the first start, and checks it at each later one. */
     private void noteMemberList(MemberStorage storage) throws IOException {
         int[] ids = IntStream.rangeClosed(1, ensemble.initialMembers()).toArray();
         Meta.ListId list = new Meta.ListId(MEMBER_LIST_VERSION, Arrays.hashCode(ids));
@@ -126,7 +132,7 @@ class DurableRecovery {
         return Optional.empty();
     }
 
-    /** Reads the state and all records after it. */
+    /** Reads the state and all records after it. Also completes the outline, and corrects the only-voter note. */
     MemberStore.Recovered read(Found found) throws IOException {
         MemberStorage storage = found.storage();
         Optional<SnapshotInfo> newest = storage.newestSnapshot();
@@ -144,7 +150,10 @@ class DurableRecovery {
         return new MemberStore.Recovered(found.outline().state(), state, records, found.damage());
     }
 
-    /** Fills in the initial members if the log never changed them, and the configuration names another number. */
+    /**
+     * Fills in the initial members if the log never changed them, and the configuration names another number. With an
+     * empty list, the protocol would count the configured members.
+     */
     Roster complete(Roster roster) {
         if (!roster.members().members().isEmpty() || ensemble.initialMembers() == ensemble.countedMembers()) {
             return roster;

@@ -36,6 +36,10 @@ import org.slf4j.Logger;
  * of {@link MemberStore} only queue tasks. Other threads write snapshots and read them back (<i>beside</i> the
  * storage's thread), so that appends need not wait. After a failure the store writes nothing more: only recovery at the
  * next start can find out which records are durable.
+ *
+ * <p>A <i>generation</i> is a number that rises with each change of the member's role. The store returns it with each
+ * completion, so that the protocol can drop those of an earlier role. The member passes its own snapshot in parts, and
+ * sends the next one only after the answer to the last.
  */
 final class DurableStore implements MemberStore {
 
@@ -105,6 +109,8 @@ final class DurableStore implements MemberStore {
     private final Runner runner;
     private final LinkedBlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
     private @Nullable Listener listener;
+
+    /** Whether the member has called {@link #close}. {@code closed} follows on the storage's thread. */
     private volatile boolean closing;
 
     // Confined to the storage's thread.
@@ -112,7 +118,10 @@ final class DurableStore implements MemberStore {
     // Whether the first taken task found the disk full, and is to be repeated.
     private boolean waiting;
     private @Nullable MemberStorage storage;
+
+    /** A summary of the durable data, which {@link #settle} reports once all earlier tasks are complete. */
     private Outline outline = new Outline(EpochPromise.NONE, LogPoint.GENESIS, 0);
+
     private boolean failed;
 
     /** The member's own snapshot, from its first part until it is published or abandoned. */
@@ -345,6 +354,7 @@ final class DurableStore implements MemberStore {
         listener().snapshotAbandoned();
     }
 
+    /** Adds the finished snapshot to the directory. The log must keep the records after {@code baseIndex}. */
     private void publish(SnapshotFileWriter writer, long baseIndex) {
         own = null;
         MemberStorage open = storage();

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * may have acknowledged something has left a file {@code started-N}: if its own directory is empty nevertheless, its
  * data was lost. The directory is claimed by the first member that is started, and given up by {@link #close}.
  * Thread-safe; every method may block on the disk.
+ *
+ * <p>A <i>recovery</i> here is {@code quorate recover}, which makes a new cluster from one directory after the loss of
+ * a quorum. A member has <i>only waited</i> if it ran without data or a vote, and promised nothing to a leader.
  */
 public final class EnsembleDirectory implements Closeable {
 
@@ -168,7 +171,10 @@ public final class EnsembleDirectory implements Closeable {
         }
     }
 
-    /** Returns whether a member has only waited here, and its operator has corrected the list of members since. */
+    /**
+     * Returns whether the file must be written again: no member has used the directory, and the operator has corrected
+     * the number of members since. This is unrelated to {@link #OUTDATED}.
+     */
     private boolean isOutdated(Disk disk, Described found) throws IOException {
         return use == Use.ONE_MEMBER
                 && found.members() != members

@@ -89,10 +89,16 @@ public final class EnsembleLoop implements Runnable, Driving {
     /** Until when other threads rely on a promise to help. */
     private volatile long promisedUntil;
 
-    // Guarded by the lock.
+    // The lock guards the remaining fields.
     private long nextTick;
+
+    /** Whether a helper has run since the loop's thread last considered background work. */
     private boolean helped;
+
+    /** Whether any thread has done regular work since then. */
     private boolean worked;
+
+    /** Whether background work remains. */
     private boolean hasMore;
 
     /** Creates a loop whose thread is not started. */
@@ -211,8 +217,10 @@ public final class EnsembleLoop implements Runnable, Driving {
     }
 
     /**
-     * Does the work, and lets a tick pass if one is due. Returns whether the thread may sleep until its planned
-     * wake-up.
+     * Does the work, lets a tick pass if one is due, and updates {@link #wakesAt}. Returns whether the loop's thread
+     * may sleep until the wake-up that it had planned.
+     *
+     * @param untilPromised whether to leave the remaining work to another thread as soon as that promises to help
      */
     private boolean drive(int rounds, boolean untilPromised) {
         boolean idle = runUntilIdle(rounds, untilPromised);
@@ -227,6 +235,7 @@ public final class EnsembleLoop implements Runnable, Driving {
             idle &= runUntilIdle(rounds, untilPromised);
         }
         long wakes = now + Math.min(nextTick - now, Math.max(1, work.nanosToTimer()));
+        // The loop's thread would wake too late if the work has set an earlier timer. A helper then wakes it.
         boolean late = wakesAt - wakes > TIMER_SLACK_NANOS;
         if (late || Thread.currentThread() == thread) {
             wakesAt = idle ? wakes : now;

@@ -49,7 +49,10 @@ final class LeaderDuties {
     /** A leader that did not run for so many ticks was paused, and cannot know whether a session was silent. */
     private static final int PAUSE_TICKS = 5;
 
-    /** A request, and where it came from. The answer to a control names its id, which is 0 for all other requests. */
+    /**
+     * A request, and the connection that it came from; 0 stands for this member. The answer to a control names its id,
+     * which is 0 for all other requests. The weight is the number of bytes that it adds to {@code requestBytes}.
+     */
     private record Incoming(long connection, long controlId, Request request, long weight) {}
 
     /** A batch that this leader has proposed and not applied yet. */
@@ -84,7 +87,11 @@ final class LeaderDuties {
     /** The answers that wait for each round under way. */
     private final Map<Long, List<Addressed<PeerMessage>>> rounds = new HashMap<>();
 
+    /**
+     * Turns a request into a transaction or an immediate answer. {@code null} until this leader has applied its log.
+     */
     private @Nullable Validator validator;
+
     private boolean draining;
 
     /** Whether the last request came from a port. */
@@ -95,7 +102,9 @@ final class LeaderDuties {
 
     private int heardCount;
 
+    /** The key of the last round in {@link #rounds}. */
     private long lastTicket;
+
     // The index that must be applied before the next reaping, so that the same nodes are not proposed twice.
     private long reapIndex;
 
@@ -132,7 +141,7 @@ final class LeaderDuties {
         requestBytes = 0;
     }
 
-    /** Returns whether this member has applied all its proposals. */
+    /** Returns whether this member accepts proposals, and has applied all records of its log. */
     boolean isDrained() {
         return member.peer().nextIndex() == member.applied() + 1;
     }
@@ -257,15 +266,19 @@ final class LeaderDuties {
 
     // ---- members
 
-    /** Passes the next change to the protocol, which refuses it at once or not at all. */
+    /**
+     * Passes the next change to the protocol, which refuses it at once or not at all. The change stays at the head of
+     * the queue meanwhile, so that {@link #changeRefused} finds it, and the event needs no ticket.
+     */
     private boolean changeMembers() {
         if (changes.isEmpty()) {
             return false;
         }
         MemberChange change = changes.element().message().change();
         int requester = serving.memberAt(changes.element().connection());
-        // A removed member can still connect, so that it learns of its removal. It does not follow, though.
-        // A new member asks again until the leader has applied the list that says whether it is an observer.
+        // Drop the change unless the requester follows this leader (behind() has all followers) and is on the list. A
+        // removed member can still connect, so that it learns of its removal. It does not follow, though. A new member
+        // asks again until the leader has applied the list that says whether it is an observer.
         if (requester == member.id()
                 || (member.peer().behind().containsKey(requester)
                         && member.members().members().containsKey(requester))) {
@@ -310,6 +323,7 @@ final class LeaderDuties {
         return true;
     }
 
+    /** Notes the signs of life, and sends the read index at once. Returns the confirmation that waits for the round. */
     private Addressed<PeerMessage> begin(long connection, PeerMessage.AskRound ask) {
         List<Long> gone = new ArrayList<>();
         for (long session : ask.sessions()) {
@@ -347,6 +361,7 @@ final class LeaderDuties {
         if (requests.isEmpty() && portRequests.isEmpty()) {
             return false;
         }
+        // The index is 0 while the protocol accepts no proposals, as during a hand-over.
         long next = member.peer().nextIndex();
         forgetApplied();
         if (next == 0

@@ -23,6 +23,11 @@ import org.slf4j.Logger;
  * <p>It has no thread of its own. <i>The member's thread</i> is whichever thread runs the ensemble's loop at the
  * moment. That thread calls {@link #runOnce} as long as it returns true, and again after each wake-up. It also calls
  * {@link #tick} once per tick of the protocol. Only that thread may call any method, including the getters.
+ *
+ * <p>The parts of the member call each other through its package-private fields and methods. Results of the storage
+ * arrive through the {@code inbox}, which calls the {@code on…} methods on the member's thread. The lifecycle is
+ * RECOVERING, RUNNING, STOPPING (a graceful stop only), CLOSING (until the storage is released) and STOPPED. A failure
+ * leads to HALTED instead. The last two count as <i>over</i>.
  */
 public final class Member {
 
@@ -51,11 +56,19 @@ public final class Member {
     /** Why the last leader has not let this member follow; empty if it has. */
     private Optional<String> exclusion = Optional.empty();
 
+    /**
+     * The members, their disks and the format in the applied state, as of the last tick. Its list is empty until the
+     * log changes the members, and {@code members} has the configured ones until then.
+     */
     private Roster roster = Roster.EMPTY;
+
     private MemberList members;
     private int size;
     private RemovalDelays removalDelays = RemovalDelays.DEFAULT;
+
+    /** The ticks since {@link #stop}; meaningless before. */
     private int stopTicks;
+
     private boolean handingOver;
     private boolean handedOver;
 
@@ -538,6 +551,7 @@ public final class Member {
         if (!lifecycle.isOver()) {
             lifecycle = Lifecycle.HALTED;
             failure = failure == null ? cause : failure;
+            // A quorum has another digest of the state, so the next start must set the files of this member aside.
             if (cause instanceof DivergedException diverged && diverged.certain) {
                 store.invalidate(String.valueOf(cause.getMessage()));
             }

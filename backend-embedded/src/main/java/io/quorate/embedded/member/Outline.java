@@ -12,8 +12,9 @@ import java.util.List;
 
 /**
  * Summarizes a member's storage without the records: the promised epoch, the last snapshot, where the log and each of
- * its epochs begin, where it ends, and the roster of members. A {@link MemberStore} keeps it, and reports it to the ZAB
- * protocol at the start and after each change of role.
+ * its epochs begin, where it ends, and the <i>roster</i>: the members, the disk of each that counts in quorums, and the
+ * format. A {@link MemberStore} keeps it, and reports it to the ZAB protocol at the start and after each change of
+ * role.
  *
  * <p>The store updates it only after an operation that a power cut cannot undo. Confined to the store's thread.
  */
@@ -21,10 +22,16 @@ final class Outline {
 
     private EpochPromise promise;
     private LogPoint snapshot;
+
+    /** The point after which the log begins. It may precede the snapshot, because lagging followers need records. */
     private LogPoint base;
+
     private LogPoint end;
     private final List<LogPoint> epochStarts = new ArrayList<>();
+
+    /** The number of the member's disk, which changes whenever its content is lost. */
     private final long disk;
+
     private Roster rosterAtBase = Roster.EMPTY;
     /** The records after the base that change the roster. They stay separate, because a truncation may undo them. */
     private final List<LogRecord> rosterRecords = new ArrayList<>();
@@ -73,6 +80,7 @@ final class Outline {
 
     void appended(List<LogRecord> records) {
         for (LogRecord record : records) {
+            // Each epoch begins with a NEWLEADER record. All other types but TXN change the roster.
             if (record.type() == RecordType.NEWLEADER) {
                 epochStarts.add(record.point());
             } else if (record.type() != RecordType.TXN) {

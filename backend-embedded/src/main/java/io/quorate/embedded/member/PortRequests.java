@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The sessions are served round-robin, so that a session with many expensive requests delays another one by a single
  * request. The requests of one session keep their order. Confined to the member's thread.
  *
+ * <p>A <i>batch</i> is one request of such a client, and a <i>weight</i> is the estimated memory of a request in bytes.
+ * Batches and the requests that resume a session on a new connection are <i>unnumbered</i>: these clients never repeat
+ * a request.
+ *
  * @param <R> a request with its origin
  */
 final class PortRequests<R> {

@@ -24,6 +24,10 @@ import org.slf4j.Logger;
  * Connects the ZAB state machine ({@link ZabPeer}), which does no I/O, to the rest of a {@link Member}. It collects
  * events and passes them to the peer in steps. As the peer's {@link Effects}, it then sends messages, writes to the
  * store and applies committed records. Confined to the member's thread.
+ *
+ * <p>The <i>generation</i> of a storage request rises with each change of role, so that the peer can drop completions
+ * of an earlier role. While the store truncates or replaces the log, the peer holds the leader's messages back.
+ * {@code receiver.setHolding} marks that time, so that the receiver can limit their heap.
  */
 final class Protocol implements Effects, Transfers.Host {
 
@@ -61,6 +65,7 @@ final class Protocol implements Effects, Transfers.Host {
         this.transfers = new Transfers(
                 log, links, store, member.settings.heap(), member.settings.zab().syncTicks(), inbox::add, this);
         this.receiver = new SnapshotReceiver(log, member, links);
+        // A placeholder that answers queries until start() gets the peer for the recovered log.
         this.peer = new ZabPeer(member.settings.zab(), 0);
     }
 

@@ -35,7 +35,13 @@ final class Replica {
     private static final int GROUP_BYTES = 64 * 1024;
 
     private final Prefetcher prefetcher = new Prefetcher();
+
+    /**
+     * The applied records that still carry their decoded transaction (their <i>content</i>), oldest first. Only a
+     * record that this process has proposed has one.
+     */
     private final ArrayDeque<LogRecord> decoded = new ArrayDeque<>();
+
     private long decodedBytes;
     private StateMachine state = new StateMachine();
     private LogTail tail = new LogTail(LogPoint.GENESIS, List.of());

@@ -120,7 +120,10 @@ public final class Serving {
     private final Map<Long, Client> clients = new HashMap<>();
     private final Map<Long, RoundRequest> rounds = new HashMap<>();
     private final Map<Long, Reply> controls = new HashMap<>();
+
+    /** The callbacks for refused changes of the members, by request id. A success has no answer. */
     private final Map<Long, Consumer<String>> changes = new HashMap<>();
+
     // A reply moves here from controls, keyed by log index, when the leader has proposed its request.
     private final Map<Long, Reply> controlsAt = new HashMap<>();
     private final PriorityQueue<Waiting> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiting::index));
@@ -137,7 +140,7 @@ public final class Serving {
     private long version;
     private long lastRequestId;
 
-    /** The index of the last list of members that another member has sent. */
+    /** The applied index of the member that has sent the newest list of members, at the time of sending. */
     private long membersKnownAt;
 
     Serving(Member member, Links links, DiskGuard disk) {

@@ -25,8 +25,14 @@ final class SessionExpiry {
     private static final class Heard {
         final long session;
         final long timeoutNanos;
+
+        /** The time of the last sign of life, without pauses. */
         long at;
+
+        /** The time of the next check. It orders the queue, so it changes only while the entry is outside. */
         long lookAt;
+
+        /** Whether the session has ended or is ending. The queue drops the entry at its next check. */
         boolean over;
 
         Heard(long session, long timeoutNanos, long at) {

@@ -69,8 +69,13 @@ final class Snapshots {
     private final long maxLogBytes;
     private @Nullable SnapshotWriter writer;
     private final List<byte[]> chunks = new ArrayList<>();
+
+    /** The snapshot that is being written, or the last one that was begun. */
     private Start present = new Start(LogPoint.GENESIS, 0, 0, 0);
+
+    /** The newest snapshot that the store has. */
     private Start last = present;
+
     private long logBase;
 
     /** Whether the store has a part that it has not reported yet. */
@@ -79,9 +84,11 @@ final class Snapshots {
     /** Whether a recovered or received snapshot has replaced the one that is being stored. */
     private boolean replaced;
 
+    /** The ticks before another snapshot may begin. */
     private int pause;
 
-    // The reports of the store at the last tick.
+    // The reports of the store at the last tick. A snapshot at or after wantedAt would free disk space that the store
+    // needs; the maximum means that it needs none.
     private FreeSpace space = StoreHealth.GOOD.space();
     private long wantedAt = Long.MAX_VALUE;
 
@@ -169,6 +176,7 @@ final class Snapshots {
         }
         StateMachine state = replica.state();
         LogTail tail = replica.tail();
+        // The tail has only the unapplied records, so its base is the point of the state.
         present = new Start(tail.base(), state.digest(), state.totalBytes(), tail.appendedBytes());
         writer = state.beginSnapshot();
         return true;
@@ -180,7 +188,7 @@ final class Snapshots {
         long bytes = replica.tail().appendedBytes() - last.appendedBytes();
         // The log of a large state grows to about one record for each node. More frequent snapshots took over a quarter
         // of the processor time with a million entries, and rarer ones make a restart replay more.
-        // Records that are not committed yet are in the log, but in no snapshot.
+        // Without a newly applied record no snapshot is due, however many uncommitted bytes the log has.
         return records > 0
                 && ((records >= afterRecords && records + afterRecords >= state.nodes())
                         || (bytes >= afterBytes && bytes >= state.totalBytes() / STATE_PER_LOG_BYTES)

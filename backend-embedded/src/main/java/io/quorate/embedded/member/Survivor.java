@@ -83,6 +83,7 @@ public final class Survivor implements Closeable {
         }
     }
 
+    /** Reads the state of the member with the most recent log. Skips damaged members, unless no other has data. */
     private void readFurthest() throws IOException {
         StorageException failure =
                 new EnsembleMismatchException(directory.location() + " has no data; recover another member");
@@ -198,16 +199,19 @@ public final class Survivor implements Closeable {
      * @param index the first index of the new cluster, larger than {@link #highestRevision}
      */
     public void continueAt(long index, Op.Create auditRecord) throws IOException {
+        // The empty map forgets which replacement disks the old cluster had admitted.
         Roster roster = new Roster(members(), Map.of(), state.roster().format());
         StateMachine first = new RecoveredState(state).continueAt(index, wallMillis.getAsLong(), roster, auditRecord);
         try (MemberStorage storage = storage(id, false)) {
             long epoch = Math.max(end.epoch(), storage.meta().acceptedEpoch()) + 1;
+            // No log leads to this point, so the digest of the state stands in for the hash of the history.
             SnapshotInfo info = new SnapshotInfo(new LogPoint(epoch, index, first.digest()), first.digest());
             try (SnapshotFileWriter file = storage.beginReceiving(info)) {
                 write(first, file);
                 // Mark the directory before the first change to the old data. It cannot start until endRecovery.
                 directory.beginRecovery(index);
                 storage.noteFormat(roster.format());
+                // The log must not end in an epoch that the member has not accepted. Leader 0 is an unknown one.
                 storage.accept(new EpochPromise(epoch, 0, 0, true));
                 storage.install(file);
             }

@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Sends snapshots and ranges of the log (<i>histories</i>) from the leader's store to members that lag. Later messages
- * wait in {@link Links}.
+ * Sends snapshots and ranges of the log (<i>histories</i>) from the leader's store to members that lag. Each transfer
+ * reserves a <i>place</i> among the messages of its connection. {@link Links} holds later messages back until that
+ * place is complete. A connection is <i>held back</i> while it is open and has an incomplete place, so a transfer whose
+ * connection is not held back has ended.
  *
  * <p>The store reads one part at a time, so appends wait for one part only. All receivers share
  * {@link HeapBudget#transferBytes}: the next part is read only when the connections have written enough of the earlier
@@ -97,6 +99,8 @@ final class Transfers {
     private boolean reading;
 
     private long ticks;
+
+    /** The tick at which the last snapshot for an observer began. */
     private long observerSnapshotAt;
 
     /**
@@ -171,6 +175,10 @@ final class Transfers {
         }
     }
 
+    /**
+     * Counts the receiver's queue again, and completes its first transfer if that is sent. Returns whether the receiver
+     * can be forgotten.
+     */
     private boolean isFinished(Receiver receiver) {
         receiver.queued = links.queuedBytes(receiver.connection);
         if (!links.isHeldBack(receiver.connection)) {
@@ -311,6 +319,7 @@ final class Transfers {
             // The parts grow with the proposals that wait behind them, so that the history catches up.
             long bytes = Math.min(heap.batchBytes() / 4 + links.heldBackBytes(place.connection), maxBytes);
             store.readRecords(from, to, bytes, onRead(receiver, "record " + from, records -> {
+                // The zeros say that this proposal carries no commit index, and asks for no confirmation of the leader.
                 place.send(new PeerMessage.Protocol(new Message.Propose(epoch, records, 0, 0)));
                 from += records.size();
                 isSent = from > to;

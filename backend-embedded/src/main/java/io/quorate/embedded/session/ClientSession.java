@@ -62,8 +62,13 @@ public final class ClientSession implements Session {
     final ClosableEventLoop eventLoop;
     final Namespace namespace;
     final PublishedState state;
+
+    /** Tracks until when the session is certain to live, which is the deadline of its leases. */
     final SessionProof renewal;
+
+    /** This session's part of the limits on pending operations, beyond which a call fails as overloaded. */
     final AdmissionControl.Share share;
+
     final SessionCore core;
     private final SessionOptions options;
     private final SessionId id;
@@ -182,7 +187,8 @@ public final class ClientSession implements Session {
         capabilities().check(queue, value);
         Key absolute = namespace.absolute(queue);
         if (absolute.toString().length() > ALWAYS_HAS_ROOM) {
-            // A key that is too long for a ticket below it is refused here and not by the leader.
+            // This throws if the key is too long or too deep for a ticket below it, so that the leader need not refuse
+            // it. The name has the longest sequence number.
             absolute.child(new TicketName(label, "0".repeat(32), Integer.MIN_VALUE).toString());
         }
         return absolute;

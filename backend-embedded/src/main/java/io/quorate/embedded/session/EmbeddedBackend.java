@@ -128,6 +128,7 @@ public final class EmbeddedBackend implements Backend {
         eventLoopEnded(session.eventLoop);
     }
 
+    /** Releases the session's place in the process's limit on sessions, which {@link #open} has taken. Idempotent. */
     void eventLoopEnded(ClosableEventLoop eventLoop) {
         if (eventLoops.remove(eventLoop)) {
             frontEnd.admission.sessions.release(1);
@@ -146,6 +147,7 @@ public final class EmbeddedBackend implements Backend {
         Interference present = interference;
         boolean mayConnect =
                 present == null || present.deliveryOf(Interference.Message.CONNECT) == Interference.Delivery.ARRIVES;
+        // Any applied index will do.
         return mayConnect ? frontEnd.servingMember(0) : null;
     }
 

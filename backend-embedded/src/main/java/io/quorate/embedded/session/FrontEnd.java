@@ -52,7 +52,8 @@ public final class FrontEnd {
     private final List<EventLoopOutbox> outboxes = new ArrayList<>();
     private boolean leaving;
     private long roundNanos;
-    // The members and the sum of their versions in the last round. A change means that one began or ceased to serve.
+    // The members and the sum of their versions in the last round. A member's version grows whenever it begins or
+    // ceases to serve, and then each session checks whether it needs another member.
     private long seenVersion = -1;
     private List<Member> seenMembers = List.of();
     private int nextMember;

@@ -45,6 +45,8 @@ record SessionBackups(ClientSession session) implements BackupSupport {
                 .toList());
         TreeOp permit = new TreeOp.Permit(session.namespace.absolute(key).toString(), access, TreeOp.ANY_VERSION);
         long id = session.id().value();
+        // Only a ZooKeeper client's batch can set an access list. Its second argument is a connection number. The
+        // leader accepts only one for each session, so this session always passes its id.
         Request request = new Request.Batch(id, id, List.of(AccessList.SUPER_USER), List.of(permit));
         CompletableFuture<Void> done = new CompletableFuture<>();
         session.frontEnd.submit(() -> send(request, key, done));

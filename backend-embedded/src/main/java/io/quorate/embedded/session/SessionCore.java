@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  * <p>When the user closes a session, the operations in flight end first, then CLOSED is published, and only then are
  * the members asked to remove what the session owns. Each of the two waits for the members has a connection timeout.
  * The time that a busy event loop takes between them does not count.
+ *
+ * <p>A member serves in an <i>epoch</i>, the term of one leader. {@code link.seen} is the largest log index that the
+ * session has seen. The session only moves to a member that has applied it, so its reads never go back in time.
+ * {@code renewal} tracks until when the session is certain to live. The {@code outbox} passes tasks to the event loop
+ * in order.
  */
 final class SessionCore {
 
@@ -36,6 +41,7 @@ final class SessionCore {
     boolean ended;
     // Whether a timer for the next attempt to connect is set.
     private boolean waits;
+    /** Whether {@link #askWhetherStale} has asked the leader within the last {@link #LOST_LINK_DELAY}. */
     private boolean asksForReadIndex;
     private boolean closedPublished;
     // Set once the event loop has published CLOSED. Until then the user may still rely on the session's locks.
@@ -119,6 +125,7 @@ final class SessionCore {
 
     /** Fails the waiting operations if the leader confirms that it is behind what this session has seen. */
     private void askWhetherStale() {
+        // Any serving member can ask the leader, so the required index is 0.
         Member member = asksForReadIndex ? null : frontEnd.servingMember(0);
         if (member == null) {
             return;

@@ -54,7 +54,9 @@ final class SessionLink implements Serving.Client {
     private final ArrayDeque<SessionOperation<?>> captured = new ArrayDeque<>();
     private final ArrayDeque<SessionOperation.Reading<?>> readsInFlight = new ArrayDeque<>();
     private long bytesInFlight;
+    /** The highest number that a write has got. */
     private long lastNumber;
+    /** The last write that was answered. Each request names it, so that the members can forget the results up to it. */
     private long acknowledged;
 
     private @Nullable Serving member;
@@ -68,7 +70,9 @@ final class SessionLink implements Serving.Client {
     /** The largest index that the session knows of. */
     long seen;
 
+    /** Lets a test lose messages; {@code null} in production, where {@link #arrives} is always true. */
     private @Nullable Interference interference;
+    /** Whether a test has lost a message on this connection. Only a new connection sends it again. */
     private boolean lostMessages;
 
     SessionLink(SessionCore core, ClientSession session, EventLoopOutbox outbox) {
@@ -79,6 +83,7 @@ final class SessionLink implements Serving.Client {
         this.eventLoop = session.eventLoop;
         this.outbox = outbox;
         this.watches = new SessionWatches(this, session.namespace, outbox);
+        // A session's id is the log index of the transaction that opened it.
         this.seen = this.session;
     }
 
@@ -291,6 +296,8 @@ final class SessionLink implements Serving.Client {
     }
 
     private void send(SessionOperation.Reading<?> read, Serving to) {
+        // ANY accepts the member's present state. Other reads first get the index that they must show from the leader,
+        // and then a quorum's confirmation that it still leads.
         if (read.mode == Read.ANY) {
             onProgress();
             return;
@@ -384,7 +391,10 @@ final class SessionLink implements Serving.Client {
         }
     }
 
-    /** Returns whether the answer arrives and ends the operation. */
+    /**
+     * Returns whether the answer arrives and ends the operation. Ends the session if the answer says that it is gone,
+     * and breaks the connection if the write must be sent again.
+     */
     private boolean isAnswered(SessionOperation<?> operation) {
         if (!(operation instanceof SessionOperation.Writing<?> write)) {
             return arrives(Interference.Message.OTHER);
@@ -465,6 +475,7 @@ final class SessionLink implements Serving.Client {
         return interference == null ? Interference.Delivery.ARRIVES : interference.deliveryOf(message);
     }
 
+    /** Returns whether a test lets a message through. The test may also break the connection, which happens here. */
     private boolean arrives(Interference.Message message) {
         if (interference == null) {
             return true;

@@ -25,12 +25,14 @@ final class SessionWatches {
         this.deliveries = new WatchDeliveries(outbox);
     }
 
+    /** Adds a watch. It gets its first batch, with all watched keys, now or when the session is connected again. */
     void add(ClientWatch watch) {
         if (watch.isClosed()) {
             return;
         }
         WatchGroup group = groups.get(watch.place);
         if (group == null) {
+            // A watch "from the root" reports absolute keys, and ignores the session's namespace.
             group = new WatchGroup(
                     link, watch.place.isFromRoot() ? new Namespace(Key.ROOT) : namespace, watch.place, deliveries);
             groups.put(group.place, group);
@@ -42,6 +44,7 @@ final class SessionWatches {
         // While the session is connected, the group gets every change, so its view is the present state.
         StateMachine state = link.state();
         if (state != null) {
+            // With null, the group reads the first batch from the state.
             group.welcome(state, null);
         }
     }

@@ -51,6 +51,7 @@ final class SharedEventLoop implements ClosableEventLoop {
     /** The threads of the waiters. */
     private final Set<Thread> waiters = ConcurrentHashMap.newKeySet();
 
+    /** The thread that is running tasks, or {@code null}. */
     private volatile @Nullable Thread runner;
 
     /** Whether there are no tasks, for threads that read it without the lock. */
@@ -58,10 +59,13 @@ final class SharedEventLoop implements ClosableEventLoop {
 
     // Guarded by the lock.
     private ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    /** An empty queue that replaces {@link #tasks} while a pool thread runs them, which saves an allocation. */
     private ArrayDeque<Runnable> spare = new ArrayDeque<>();
     private final List<Waiter> awake = new ArrayList<>();
     private final ArrayDeque<Waiter> parked = new ArrayDeque<>();
+    /** Whether the pool has been asked to call {@link #runWaiting}, and has not done so yet. */
     private boolean dispatched;
+    /** Whether the last task is queued, so that all later ones are refused. */
     private volatile boolean finishing;
 
     SharedEventLoop(String name, EventLoopThreads threads) {
@@ -245,6 +249,7 @@ final class SharedEventLoop implements ClosableEventLoop {
 
     // ---- waiters
 
+    /** Returns whether the caller will run the ensemble's loop next. If so, also marks that loop as having work. */
     @Override
     public boolean willHelp() {
         Thread caller = Thread.currentThread();
@@ -310,6 +315,7 @@ final class SharedEventLoop implements ClosableEventLoop {
             if (operation.isDone() || hasTasks() || loop.needsHelp()) {
                 continue;
             }
+            // Before the first park, start the time limit and let the end of the operation unpark this thread.
             if (!heard) {
                 heard = true;
                 limit = atMost.toNanos() == Long.MAX_VALUE

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * with the member, and computes each batch once. Confined to the ensemble's loop.
  *
  * <p>A watch that is added later first receives the whole state, and then the same batches as the others.
+ *
+ * <p>A batch carries a log index, two flags and the changes. The first flag marks a watch's <i>initial</i> batch. The
+ * second marks a <i>gap</i>: notifications were missed, and the batch makes up for them. The {@code view} remembers the
+ * keys that the served watches know.
  */
 final class WatchGroup {
 

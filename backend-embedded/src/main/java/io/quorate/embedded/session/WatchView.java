@@ -54,6 +54,7 @@ final class WatchView {
         }
         Set<Key> present = new HashSet<>();
         if (scope == Watch.Scope.QUEUE) {
+            // List all tickets, whatever the index of their creation.
             for (QueueEntry place : state.queue(absolute, Long.MAX_VALUE)) {
                 present.add(place.key());
                 join(place.key(), changes);
@@ -122,6 +123,7 @@ final class WatchView {
         Key relative = namespace.relative(gone);
         changes.add(
                 switch (scope) {
+                    // If the key was a ticket, the change also names the ticket that is now first in its queue.
                     case ENTRY ->
                         new WatchBatch.Change.Removed(
                                 relative, state.firstBeside(gone).map(namespace::relative));

@@ -62,7 +62,7 @@ public sealed interface PeerMessage {
         return weight;
     }
 
-    /** A message of the protocol. */
+    /** A message of the ZAB protocol. */
     record Protocol(Message message) implements PeerMessage {}
 
     /** The next piece of a snapshot's content. The array is shared, so do not modify it. */
@@ -85,8 +85,9 @@ public sealed interface PeerMessage {
     record Control(long id, Request request) implements ToLeader {}
 
     /**
-     * To the leader: these sessions are alive, and pending reads ask for the index that they must reflect. The sender
-     * chooses the id.
+     * To the leader: asks for a <i>round</i>, a heartbeat by which a quorum confirms that it still leads. These
+     * sessions are alive, and pending reads ask for the index that they must reflect. The sender chooses the id, which
+     * {@link ReadAt} and {@link RoundConfirmed} repeat.
      */
     record AskRound(long id, List<Long> sessions) implements ToLeader {
 
@@ -134,8 +135,8 @@ public sealed interface PeerMessage {
     record Room(boolean diskLow, long stateBytes) implements ToLeader {}
 
     /**
-     * From the leader: the receiver's disk is almost full, and enough other members have space, so it should stand
-     * aside.
+     * From the leader: the receiver's disk is almost full, and enough other members have space, so it should stop
+     * following until it has room again.
      */
     record StandAside() implements PeerMessage {}
 

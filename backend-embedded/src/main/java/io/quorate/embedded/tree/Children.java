@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The children of a node, as a list in creation order.
+ * The children of a node, as a doubly linked list in creation order. The links are fields of the nodes.
  *
- * <p>Children are ordered by the index that created them and, within one transaction, by name. The order therefore
- * follows from the nodes alone, and is equal on all members. Confined to the member's thread.
+ * <p>Children are ordered by the log index that created them ({@code czxid}) and, within one transaction, by name. The
+ * order therefore follows from the nodes alone, and is equal on all members. Confined to the member's thread.
  */
 final class Children {
 

@@ -29,6 +29,8 @@ final class Invariants {
 
     private final StateMachine state;
     private final Map<Long, Set<Znode>> ephemerals = new HashMap<>();
+    // The reapable nodes, which the leader may remove: containers that lost their last child (spent) or never had one
+    // (unused), and nodes with a time to live.
     private final Set<Znode> spent = new HashSet<>();
     private final Set<Znode> unused = new HashSet<>();
     private final Set<Znode> ttl = new HashSet<>();

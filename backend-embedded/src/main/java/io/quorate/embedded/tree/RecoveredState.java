@@ -30,6 +30,7 @@ public final class RecoveredState {
 
     private final StateMachine state;
     private final ZnodeTree tree;
+    /** The generation of each restored namespace, by the root node of that namespace. */
     private final Map<Znode, Generation> generations = new HashMap<>();
     private long lastChangeMillis;
 
@@ -114,6 +115,10 @@ public final class RecoveredState {
         }
     }
 
+    /**
+     * Adds the offsets to the indexes in a subtree. {@code offset} applies to the node itself. The offset of a
+     * namespace applies only below its root node, and the largest one counts if namespaces are nested.
+     */
     private void shift(Znode node, long offset) {
         long below = Math.max(
                 offset, generations.getOrDefault(node, Generation.FIRST).offset());

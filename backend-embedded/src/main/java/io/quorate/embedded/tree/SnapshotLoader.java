@@ -45,6 +45,7 @@ public final class SnapshotLoader {
 
     /** Creates a loader that expects the first chunk. */
     public SnapshotLoader() {
+        // UNREAD as the index of a node's creation marks a node whose record is still to come.
         root.czxid = Znode.UNREAD;
     }
 
@@ -181,6 +182,7 @@ public final class SnapshotLoader {
             throw new MalformedDataException(path + " was created at " + node.czxid);
         }
         nodesRead++;
+        // The node is out of turn if a placeholder for it already had later siblings, or if its predecessor is younger.
         if (node.parent != null
                 && node.parent.children != null
                 && (node.next != null

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Use it on the thread of the state machine. Call {@link #advance} and {@link #take} until it {@link #isEnded}, or
  * {@link #close} it.
+ *
+ * <p>The stream consists of a HEADER, the ensemble's DISK, MEMBERS and FORMAT records, the SESSION and NODE records,
+ * and an END. {@link SnapshotLoader} reads it. A node's {@code czxid} and a session's id are the log indexes of their
+ * creation, which shows whether they are newer than the snapshot.
  */
 public final class SnapshotWriter implements AutoCloseable {
 
@@ -53,6 +57,7 @@ public final class SnapshotWriter implements AutoCloseable {
     private final List<SessionRecord> sessions;
     private final BinaryOutput output = new BinaryOutput(1 << 12);
     private final List<byte[]> complete = new ArrayList<>();
+    /** The next node of the walk in pre-order; {@code null} after the last one. */
     private @Nullable Znode cursor;
     private int nextSession;
     private boolean ended;

@@ -32,6 +32,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Members that have applied the same transactions have equal states and equal {@linkplain #digest digests}. Confined
  * to the member's thread. Reads return immutable objects, which other threads may use. The exceptions are
  * {@link #node}, {@link #sessionRecord} and {@link #sessionRecords}, which return the live objects.
+ *
+ * <p>A <i>queue</i> is a node whose children are <i>tickets</i>: ephemeral nodes with a {@link TicketName}, by which
+ * sessions wait for a lock in creation order. A node's {@code czxid}, {@code mzxid} and {@code pzxid} are the log
+ * indexes of its creation, its last update, and the last change of its children. A session's id is the index that
+ * opened it.
  */
 public final class StateMachine {
 
@@ -39,6 +44,7 @@ public final class StateMachine {
     final SessionTable sessions;
     private Roster roster;
     private long appliedIndex;
+    /** Counts the snapshots. Each marks the nodes that it has written with its number. */
     private int snapshots;
 
     /** The nodes that the last transaction has changed; {@code null} until the first caller asks. */
@@ -305,7 +311,10 @@ public final class StateMachine {
         return Optional.empty();
     }
 
-    /** Returns the first ticket in the queue of another one, which may have left; empty if that is no ticket. */
+    /**
+     * Returns the first ticket in the queue of {@code ticket}, which itself may have left. Returns empty if the queue
+     * has no tickets, or if the key is not that of a ticket.
+     */
     public Optional<QueueEntry> firstBeside(Key ticket) {
         if (!TicketName.isReserved(ticket.name())) {
             return Optional.empty();

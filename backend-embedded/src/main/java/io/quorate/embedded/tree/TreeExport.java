@@ -39,6 +39,7 @@ public final class TreeExport implements AutoCloseable {
     private final long index;
     private final int prefixLength;
     private final List<Znode> nodes = new ArrayList<>();
+    /** The content at the export's index of each node that was updated since. */
     private final Map<Znode, Content> beforeUpdates = new HashMap<>();
     private int position;
 
@@ -86,6 +87,8 @@ public final class TreeExport implements AutoCloseable {
                 bytes += item.entry().optionalValue().map(Bytes::size).orElse(0);
                 items.add(item);
             } catch (InvalidKeyException e) {
+                // Only a ZooKeeper client can create a path that is no key. The page counts such nodes if they are
+                // lasting.
                 omitted += node.isEphemeral() ? 0 : 1;
             }
         }

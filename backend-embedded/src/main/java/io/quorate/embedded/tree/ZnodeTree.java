@@ -54,6 +54,7 @@ final class ZnodeTree {
     /** The sum of all hashes except those of {@link #unsummed} nodes. */
     private long sum;
 
+    /** Adds the changed nodes to the sum again, and returns it. */
     long digest() {
         for (Znode node : unsummed) {
             if (node.unsummed) {
@@ -239,6 +240,7 @@ final class ZnodeTree {
         return node;
     }
 
+    /** Lets a running snapshot save the node, and takes the node's metadata out of the sum. */
     private void beforeChange(Znode node) {
         if (snapshot != null) {
             snapshot.beforeChange(node);

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link ZabPeer} calls it during its steps, on one thread. {@code leader} and {@code sender} are positions (id
  * minus one). {@code peer.look} ends this role, and starts an election. A <i>round</i> is a numbered heartbeat by which
  * the leader confirms that it still leads.
+ *
+ * <p>A <i>voter</i> counts in quorums. A member that lost its disk follows without a vote, until the leader sends ADMIT
+ * and the member has made that durable. {@code peer.generation} identifies this role in requests to the storage. The
+ * argument of {@code peer.look} is the id of the preferred next leader, or 0.
  */
 final class Following extends Role {
 
@@ -28,6 +32,7 @@ final class Following extends Role {
     /** The tick of the last answer to a heartbeat. */
     private long pongAt;
 
+    /** The epoch that the leader has offered; 0 until then. */
     private long epoch;
     private EpochPromise promise;
 
@@ -39,6 +44,7 @@ final class Following extends Role {
     /** The last index of the synchronization stream; -1 until NEWLEADER has confirmed the end of the log. */
     private long syncEnd = -1;
 
+    /** The last index that this member has acknowledged; -1 before the first. */
     private long acknowledged = -1;
 
     /** The last index that the leader has acknowledged. This member's copy completes a quorum for it. */
@@ -47,11 +53,13 @@ final class Following extends Role {
     /** Messages that wait until the storage has truncated the log or installed a snapshot; otherwise null. */
     private @Nullable ArrayDeque<Message> held;
 
+    /** The records of this step, which {@link #flush} passes to the storage. */
     private final ArrayDeque<LogRecord> unlogged = new ArrayDeque<>();
 
     /** The last round that this member answered while it was up to date. Every proposal names the newest round. */
     private long answeredRound;
 
+    /** The round that {@link #flush} must answer, or 0. */
     private long unansweredRound;
 
     Following(ZabPeer peer, int leader, DurableState state, StorageCompletion.DurableIndex durable) {
@@ -77,6 +85,7 @@ final class Following extends Role {
 
     @Override
     void enter() {
+        // These members asked to follow this one during the election.
         for (int member = 0; member < ZabPeer.POSITIONS; member++) {
             if (peer.waiting[member] != null) {
                 peer.disconnect(member, "does not lead");
@@ -214,6 +223,7 @@ final class Following extends Role {
 
     // Discovery.
 
+    /** The ensemble has admitted another disk for this member, so this one may lack records. The member halts. */
     private void onReplaced(int sender, Message.Replaced m) {
         if (sender != leader || epoch != 0 || !promise.voter()) {
             refuse(sender, m, "not from the leader " + leader() + ", or unexpected in this phase");
@@ -259,6 +269,7 @@ final class Following extends Role {
         if (phase == Phase.DISCOVERY) {
             acknowledgeEpoch(true);
         } else {
+            // After discovery, only onAdmit stores a promise.
             peer.send(leader, new Message.Admitted(epoch));
         }
     }
@@ -317,6 +328,7 @@ final class Following extends Role {
         progressAt = peer.now;
         // On a slow network, the leader's heartbeats wait behind the transfer. It must not take this member for silent.
         if (peer.now - pongAt > peer.config.heartbeatTicks()) {
+            // Round 0 is only a sign of life, and confirms no read.
             pong(epoch, 0);
         }
     }
@@ -441,6 +453,7 @@ final class Following extends Role {
     }
 
     private void onPing(int sender, Message.Ping m) {
+        // A leader also sends heartbeats before it has chosen an epoch. Those have epoch 0.
         if (isFromLeader(sender, m, m.epoch() == 0 ? epoch : m.epoch(), Phase.values())) {
             pong(m.epoch(), m.round());
         }

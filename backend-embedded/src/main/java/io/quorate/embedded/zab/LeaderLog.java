@@ -19,6 +19,7 @@ final class LeaderLog {
     private History outline;
 
     private LogPoint end;
+    /** The point of the newest snapshot, which a learner gets if the log cannot bring it up to date. */
     private LogPoint snapshot;
     private Roster roster;
     private StorageCompletion.DurableIndex durable;
@@ -79,7 +80,7 @@ final class LeaderLog {
         return end.index();
     }
 
-    /** Appends a record in the current epoch. */
+    /** Appends a record in the current epoch. {@code content} is the decoded payload, if the caller has it. */
     void append(RecordType type, byte[] payload, @Nullable Object content) {
         append(epoch(), type, payload, content);
     }
@@ -91,6 +92,7 @@ final class LeaderLog {
         end = record.point();
         if (type != RecordType.TXN) {
             roster = roster.after(record);
+            // From now on, the peer's quorums consist of the voters in this roster.
             peer.count(roster);
         }
         storageBusySince = Math.min(storageBusySince, peer.now);
@@ -140,6 +142,7 @@ final class LeaderLog {
             peer.out().sendHistory(connection, epoch(), plan.after() + 1, durable.index());
         }
         if (!undurable.isEmpty()) {
+            // During synchronization, a proposal carries no commit index and no heartbeat round.
             peer.send(learner.member, new Message.Propose(epoch(), List.copyOf(undurable), 0, 0));
         }
         peer.send(learner.member, new Message.NewLeader(epoch(), end.index(), end.hash()));

@@ -17,6 +17,11 @@ import java.util.TreeSet;
  *
  * <p>{@link ZabPeer} calls it during its steps, on one thread. A <i>learner</i> is a connected follower. A
  * {@code sender} or {@code member} is a position (id minus one). {@code peer.look} ends this role.
+ *
+ * <p>The argument of {@code peer.look} is the id of the preferred next leader, or 0. A <i>round</i> is a numbered
+ * heartbeat by which a quorum confirms, for pending reads, that this member still leads. A learner that lost its disk
+ * is no <i>voter</i>, and counts in no quorum, until the leader has logged its <i>admission</i>. {@code learners.send}
+ * reaches all learners at the given stage or later: CONNECTED, EPOCH_ACKED, SYNCHRONIZING, ACTIVE.
  */
 final class Leading extends Role {
 
@@ -45,6 +50,7 @@ final class Leading extends Role {
     private final MemberChanges changes;
     private final QuorumRounds rounds;
 
+    /** The end of this member's log when it was elected. */
     private final LogPoint electedWith;
 
     /** The newest epoch that this member had accepted before it was elected. */
@@ -56,6 +62,7 @@ final class Leading extends Role {
     private long chosenEpoch;
 
     private boolean promised;
+    /** The index of this epoch's NEWLEADER record; 0 during discovery. */
     private long newLeaderIndex;
     private long announcedCommit;
 
@@ -66,7 +73,9 @@ final class Leading extends Role {
     private long progressAt;
 
     private long heartbeatAt;
+    /** The last tick at which a quorum followed. */
     private long quorumAt;
+    /** The tick at which a hand-over to another member began; {@link Long#MAX_VALUE} if none is in progress. */
     private long handingOverSince = Long.MAX_VALUE;
 
     /** The ids of the members that should not take over in the present hand-over. */
@@ -107,6 +116,7 @@ final class Leading extends Role {
 
     @Override
     void enter() {
+        // These members asked to follow during the election. The epoch is not established yet, hence false.
         for (int member = 0; member < ZabPeer.POSITIONS; member++) {
             Message.FollowerInfo info = peer.waiting[member];
             if (info != null && changes.mayFollow(member, info, false)) {
@@ -307,6 +317,7 @@ final class Leading extends Role {
         if (phase != Phase.DISCOVERY || !promised) {
             return;
         }
+        // The leader counts itself.
         int counted = 1;
         int awaited = 0;
         boolean someAreAhead = false;

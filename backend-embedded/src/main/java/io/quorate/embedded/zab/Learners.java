@@ -7,10 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The followers of a leader, each as a {@link Learner}, for {@link Leading}. This class sends messages to them, and
- * decides whether a quorum has acknowledged a record or answered a heartbeat. A member's position is its id minus one.
+ * decides whether a quorum has acknowledged a record or answered a heartbeat. A {@code member} is a position: the
+ * member's id minus one.
  *
  * <p>The leader is not a learner. It counts in each quorum, because only a member that counts can lead. A learner is
- * <i>active</i> once it has acknowledged the leader's whole history. Confined to the thread that steps the peer.
+ * <i>active</i> once it has acknowledged the leader's whole history. It counts only if it is active, the member list
+ * names it as a voter, and its {@code voter} flag is set. That flag is false from the loss of its disk until the leader
+ * has admitted the new one. Confined to the thread that steps the peer.
  */
 final class Learners {
 
@@ -67,7 +70,10 @@ final class Learners {
         }
     }
 
-    /** Sends the leader's acknowledgement to each learner that forms a quorum with it. Returns whether there is one. */
+    /**
+     * Sends the leader's acknowledgement to each learner that forms a quorum with it. Such a learner commits the record
+     * as soon as its own copy is durable, without a commit message. Returns whether there is one.
+     */
     boolean sendAck(Message.Ack ack) {
         boolean sent = false;
         for (Learner learner : all) {
@@ -118,7 +124,7 @@ final class Learners {
         return peer.quorum().isReachedBy(answers);
     }
 
-    /** Returns whether a quorum follows, not counting the given members. */
+    /** Returns whether a quorum follows, not counting the members whose ids (not positions) are given. */
     boolean areQuorum(Quorum quorum, Set<Integer> without) {
         int voters = without.contains(peer.config.self()) ? 0 : 1;
         for (Learner learner : all) {

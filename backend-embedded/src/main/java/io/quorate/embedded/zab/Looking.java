@@ -18,22 +18,30 @@ import org.jspecify.annotations.Nullable;
  *   <li>If a leader does not reach broadcast, its followers avoid it for a while.
  * </ol>
  *
- * <p>The role first lets the storage settle, because a vote refers to the log on the disk. {@link ZabPeer} calls it on
- * one thread. Votes, {@code winner} and {@code successor} hold member ids; all other members are positions (id minus
- * one).
+ * <p>The role first lets the storage settle, because a vote refers to the log on the disk. A leader is
+ * <i>established</i> once it has reached broadcast. A member is no {@code voter} from the loss of its disk until a
+ * leader has admitted the new one. It {@code stands} if it is a candidate.
+ *
+ * <p>{@link ZabPeer} calls the role on one thread. Votes, {@code winner} and {@code successor} hold member ids; all
+ * other members are positions (id minus one).
  */
 final class Looking extends Role {
 
     /** The last notification of each member on its current connection. */
     private final Message.@Nullable Notification[] heardFrom = new Message.Notification[ZabPeer.POSITIONS];
 
+    /** The member that the last leader named when it handed over, or 0. */
     private final int successor;
+
     private final long enteredAt;
+    // The content of the disk and the end of its log. Both are null until the storage has settled.
     private @Nullable DurableState state;
     private StorageCompletion.@Nullable DurableIndex durable;
+    // The last notification that this member sent to all others, its tick, and the number of such notifications.
     private Message.@Nullable Notification announced;
     private long announcedAt;
     private long announcements;
+    // The candidate that has a quorum of votes, or -1, and the tick since which it has had one.
     private int winner = -1;
     private long winnerSince;
 
@@ -104,6 +112,7 @@ final class Looking extends Role {
 
     @Override
     void onFollowerInfo(int sender, Message.FollowerInfo m) {
+        // The sender has already elected this member. Leading accepts the request if this member wins.
         peer.waiting[sender] = m;
     }
 
@@ -116,6 +125,7 @@ final class Looking extends Role {
         }
         long before = announcements;
         reconsider();
+        // A sender in an earlier round needs this member's round, unless reconsider() has just sent it to all.
         if (behind && announcements == before && announced != null && peer.isCurrent(this)) {
             peer.send(sender, announced);
         }
@@ -133,7 +143,8 @@ final class Looking extends Role {
         boolean voter = known.promise().voter();
         int established = establishedLeader();
         if (established >= 0 && peer.standsAside && heardFrom[established].established()) {
-            // The others do not need this member. It keeps sending its state, so that it notices if that changes.
+            // This member was asked not to follow an established leader. It keeps sending its state, so that it notices
+            // if that changes.
             announce(own, own, voter, false);
             return;
         }

@@ -29,7 +29,7 @@ public record MemberChange(Kind kind, int member, String address, String identit
         JOIN
     }
 
-    /** Checks that a list can have the result. */
+    /** Checks the id, the address and the identity by building a member list, which throws if one is invalid. */
     public MemberChange {
         new MemberList(new TreeMap<>(Map.of(member, new MemberList.Entry(MemberList.Part.VOTER, address, identity))));
     }

@@ -10,14 +10,15 @@ import org.jspecify.annotations.Nullable;
  * admits a member's new disk, and raises the version of the log format.
  *
  * <p>A list of members counts as soon as it is in a log. This is safe because a leader logs one only after a commit of
- * its own epoch, when the previous one is committed, and with at most one other voter.
+ * its own epoch, when the previous list is committed, and if the two lists differ in at most one voter.
  *
  * <p>Exactly one disk of each member counts. A member that returns with a new disk follows without a vote. The leader
  * logs an ADMISSION that names the disk. When that record is safe, the leader notifies the member, which notes the
  * admission on its disk and counts from then on.
  *
- * <p>A <i>learner</i> is a connected follower. Confined to the thread that steps the peer. The package comment has the
- * proofs.
+ * <p>A <i>learner</i> is a connected follower. Its {@code voter} flag says whether its disk counts, whatever its part
+ * on the list is. A {@code member} parameter is a position: the member's id minus one. Confined to the thread that
+ * steps the peer. The package comment has the proofs.
  */
 final class MemberChanges {
 
@@ -47,7 +48,8 @@ final class MemberChanges {
     /**
      * Returns whether a member may follow, and otherwise disconnects it.
      *
-     * @param established whether this member knows what is committed, so that it knows which ids are no members
+     * @param established whether this leader knows what is committed. Only then may it report to a member that it is
+     *     not on the list
      */
     boolean mayFollow(int member, Message.FollowerInfo info, boolean established) {
         Roster roster = log.roster();
@@ -80,7 +82,7 @@ final class MemberChanges {
 
     // Members.
 
-    /** Logs the list after a requested change, or refuses the change. */
+    /** Logs the list after a requested change, or refuses the change. The ticket identifies the request. */
     void request(long ticket, MemberChange change) {
         MemberList present = members();
         MemberList next = present.after(change);
@@ -204,7 +206,8 @@ final class MemberChanges {
      * Admits a member that lost its disk when two conditions hold: everything that it may have acknowledged is safe
      * without it, and its old disk can do no harm. Both follow from the record of its admission, which the leader
      * proposed after the member returned. Other members have committed it, and it is durable on the new disk. Any
-     * quorum with the old disk then contains a member that has the record.
+     * quorum with the old disk then contains a member that has the record. Call this only after
+     * {@link #proposeAdmission} has set {@code learner.admission} to the record's index.
      */
     void admit(Learner learner) {
         if (!learner.voter

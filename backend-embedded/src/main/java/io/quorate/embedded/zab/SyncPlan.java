@@ -20,7 +20,9 @@ record SyncPlan(Kind kind, long after) {
     }
 
     /**
-     * Compares two logs by their epoch boundaries.
+     * Compares two logs by their epoch boundaries. A log begins after its <i>base</i>, up to which a snapshot replaces
+     * the records. A <i>stretch</i> is the part of a log in one epoch. Stretch 0 starts at the base, and each later one
+     * at the first record of its epoch. The hash of a point covers all records up to it.
      *
      * <p>One leader writes all records of an epoch, with consecutive indexes, and every log with one of them has the
      * previous ones. So two logs are equal up to the shorter end of their last common epoch. The hash at the start of

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The {@linkplain Phase phase} is ELECTION while looking. A follower or leader passes through DISCOVERY,
  * SYNCHRONIZATION and BROADCAST in this order. Each transition begins a new <em>role generation</em>. Storage requests
  * carry it, so that completions for an earlier role are ignored.
+ *
+ * <p>Events, effects and public methods name a member by its id. The {@code member} parameters and the arrays of this
+ * class use its position, the id minus one.
  */
 public final class ZabPeer {
 
@@ -66,7 +69,7 @@ public final class ZabPeer {
     private long commitIndex;
     private long applied;
 
-    /** Whether this member follows no established leader, see {@link Event.StandAside}. */
+    /** Whether this member was asked not to follow a leader that is in broadcast. It still helps to elect one. */
     boolean standsAside;
 
     /**
@@ -330,7 +333,7 @@ public final class ZabPeer {
         return quorum;
     }
 
-    /** Counts the members that this member's log names from now on. */
+    /** Replaces the quorum by the voters that this member's log names. */
     void count(Roster roster) {
         quorum = new Quorum(roster.members(config.members()).voters());
     }

@@ -43,7 +43,7 @@ final class ClientFaults {
         return present != null && present.deliveryOf(message) == Interference.Delivery.BREAKS_CONNECTION;
     }
 
-    /** Changes the delay of a session. Delayed messages arrive at once, so that no later one overtakes them. */
+    /** Adds to the delay of a session. Waiting messages arrive at once, so that no later one overtakes them. */
     void delay(long session, Duration change) {
         Delay before = delays.remove(session);
         Duration by = before == null ? change : before.by().plus(change);

@@ -21,8 +21,10 @@ final class ClientFrameReader {
     private static final byte[] NOTHING = new byte[0];
 
     private final int maxBytes;
+    // The first size bytes of partial are the incomplete frame, including its length.
     private byte[] partial = NOTHING;
     private int size;
+    // Whether the first length has arrived, after which the client can no longer send a word.
     private boolean begun;
     private boolean wordRead;
 

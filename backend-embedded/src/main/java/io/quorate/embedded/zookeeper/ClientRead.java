@@ -29,9 +29,9 @@ final class ClientRead {
     private final Nodes nodes;
 
     /**
-     * Creates what answers a request.
+     * Creates the handler of one request.
      *
-     * @param identities what the client had proven to be when it sent the request
+     * @param identities the client's identities when it sent the request, and the subtrees to which they admit it
      */
     ClientRead(ClientConnection client, Identities identities, PortWatches watches, Nodes nodes) {
         this.client = client;
@@ -130,7 +130,8 @@ final class ClientRead {
     }
 
     /**
-     * Returns the error of a read, if there is one. The client must have one of the permissions, given by their sum.
+     * Returns the error of a read, if there is one. The client must have one of the permissions, given as a bit mask. A
+     * path outside its subtrees is denied whether or not the node exists.
      */
     private int check(String path, Optional<Stat> found, int permissions) {
         if (!identities.subtrees().shows(path)) {

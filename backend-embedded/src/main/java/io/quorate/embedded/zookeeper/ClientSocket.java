@@ -23,6 +23,9 @@ import org.slf4j.Logger;
  *
  * <p>The replies of one round of the loop are sent together at the beginning of the next one. If the socket takes only
  * a part, the selector reports when it takes more.
+ *
+ * <p>The connection charges its buffers to an account of the port's {@link MemoryBudget}, which calls {@link #evict} if
+ * it has to free that memory.
  */
 final class ClientSocket {
 
@@ -53,7 +56,8 @@ final class ClientSocket {
     private long unreadBytes;
     private boolean reading = true;
 
-    // Confined to the ensemble's loop.
+    // Confined to the ensemble's loop. The flag sending means that a call of send() is scheduled, and outputBytes is
+    // the heap of the output that the account is charged with.
     private final RecordOutput output = new RecordOutput();
     private boolean sending;
     private boolean closing;

@@ -113,7 +113,7 @@ final class ClientWrite {
         return new ClientWrite(true, items);
     }
 
-    /** Refuses an operation on a node outside the client's part of the tree. */
+    /** Refuses an operation outside the client's subtrees. A check needs only the right to see the node. */
     private static Item confine(Item item, Subtrees subtrees) {
         String path = item.op().path();
         if (item.op() instanceof TreeOp.Create create && create.mode().isSequential()) {
@@ -248,15 +248,16 @@ final class ClientWrite {
     /**
      * Returns the answer.
      *
-     * @param changes the changes, if the result is a success
-     * @param nodes the node behind each of them
+     * @param changes on success, one change for each operation that is not a check, in order
+     * @param nodes the node of each change, at the same index
      */
     Answer answer(Result result, List<NodeChange> changes, List<ChangedNode> nodes) {
         if (result instanceof Result.LimitExceeded exceeded
                 && exceeded.limit().isOfWholeState()
                 && items.stream()
                         .anyMatch(item -> AdapterNodes.contains(item.op().path()))) {
-            // Only Quorate's client uses these paths. Others may predate ZooKeeper 3.7, and not know this code.
+            // The write touches the bookkeeping nodes of Quorate's own ZooKeeper client. Only that client gets this
+            // code: others may predate ZooKeeper 3.7, and not know it.
             return failed(0, ErrorCode.QUOTA_EXCEEDED);
         }
         if (!(result instanceof Result.Done)) {

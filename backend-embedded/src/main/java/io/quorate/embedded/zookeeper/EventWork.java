@@ -34,12 +34,15 @@ final class EventWork {
 
     private final LongSupplier roundNanos;
     private Map<ClientConnection, Long> byClient = new HashMap<>();
+    /** The start time of the round to which the counts belong. The first count of another round resets them. */
     private long round;
 
     /** The work of this round without that of the connections that {@link #closeHeaviest} has closed. */
     private long total;
 
+    /** All work of this round. */
     private long spent;
+
     private final List<ClientConnection> beyondShare = new ArrayList<>();
 
     EventWork(LongSupplier roundNanos) {

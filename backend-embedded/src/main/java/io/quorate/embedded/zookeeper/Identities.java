@@ -60,7 +60,9 @@ record Identities(List<Identity> all, Subtrees subtrees) {
         return all.stream().anyMatch(identity -> identity.scheme().equals(scheme));
     }
 
-    /** Returns the identities with that of the super user, who may do everything with every node. */
+    /**
+     * Returns the identities with that of the super user, who may do everything. The subtrees become the whole tree.
+     */
     Identities asSuperUser() {
         LinkedHashSet<Identity> more = new LinkedHashSet<>(all);
         more.add(AccessList.SUPER_USER);

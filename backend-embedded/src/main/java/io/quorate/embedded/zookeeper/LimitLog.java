@@ -82,7 +82,8 @@ final class LimitLog {
     }
 
     /**
-     * Returns whether to log a line now, for a caller that has its own logger.
+     * Returns whether to log a line now, for a caller that has its own logger. A result of true starts the pause for
+     * that kind.
      *
      * @param kind a constant
      */

@@ -36,11 +36,15 @@ final class MemberClients implements Serving.Observer {
     private final InetSocketAddress address;
     private final ClientFaults faults;
     private final PortResources resources;
+    /** Limits the writes that these clients have in flight. */
     private final WriteWindow window;
+
     private final PortWatches watches;
     private final RecordOutput scratch;
     private final Set<ClientConnection> clients = new LinkedHashSet<>();
+    /** The connections that have sent no request yet. A periodic sweep closes those that stay silent for too long. */
     private final PendingConnections<ClientConnection> pendingConnections;
+
     private boolean sweeping;
     /** Other threads may read this. */
     private final Map<Long, ClientConnection> bySession = new ConcurrentHashMap<>();
@@ -208,6 +212,7 @@ final class MemberClients implements Serving.Observer {
                 .ifPresent(member -> member.serving().expire(session));
     }
 
+    /** Closes the connection of a session, for a test. The session lives on. */
     void cut(long session) {
         ClientConnection client = bySession.get(session);
         if (client != null) {

@@ -20,10 +20,10 @@ final class MemoryBudget {
     private static final int ALLOWANCE_BYTES = 1 << 20;
     private static final int SCARCE_ALLOWANCE_BYTES = 16 << 10;
 
-    /** For each such period without a break, the bytes of a connection count once more. */
+    /** A connection's bytes in transit weigh once more for each such period since it last had none. */
     private static final double AGING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A busy connection may never have a break, so its age is capped. */
+    /** A busy connection may always have bytes in transit, so their age is capped. */
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final long limit;

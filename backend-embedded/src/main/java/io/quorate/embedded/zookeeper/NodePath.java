@@ -49,6 +49,7 @@ final class NodePath {
                 && segment.chars().allMatch(NodePath::isAllowed);
     }
 
+    /** Like ZooKeeper, refuses control characters, surrogates, the private use area, and U+FFF0 to U+FFFF. */
     private static boolean isAllowed(int c) {
         return c > 0x1F && (c < 0x7F || c > 0x9F) && (c < 0xD800 || c > 0xF8FF) && c < 0xFFF0;
     }

@@ -22,6 +22,7 @@ final class Nodes {
 
     private static final String CONFIG = "/zookeeper/config";
 
+    /** ZooKeeper's own nodes, each with the names of its children. The state does not contain them. */
     static final Map<String, List<String>> PREDEFINED =
             Map.of("/zookeeper", List.of("config", "quota"), CONFIG, List.of(), "/zookeeper/quota", List.of());
 
@@ -38,6 +39,8 @@ final class Nodes {
         List<String> children = PREDEFINED.get(path);
         if (children != null) {
             int count = children.size();
+            // These are the values of a ZooKeeper server: it reports the aversion -1 for the config node, and lowers
+            // cversion by one for each predefined child.
             int aversion = path.equals(CONFIG) ? -1 : 0;
             return Optional.of(
                     new Stat(0, 0, 0, 0, 0, 0, -count, aversion, 0, 0, 0, count, count, NodeKind.PERSISTENT));
@@ -58,7 +61,7 @@ final class Nodes {
                 .toList();
     }
 
-    /** Counts the node {@code /zookeeper} among the children of the root. */
+    /** Counts {@code /zookeeper} among the children of the root. As in ZooKeeper, that lowers the cversion by one. */
     static Stat withZooKeepers(Stat root) {
         return withZooKeepers(root, root.children());
     }
@@ -93,6 +96,7 @@ final class Nodes {
         if (PREDEFINED.containsKey(path)) {
             return EMPTY;
         }
+        // Until its first update, the root has an empty value, as in ZooKeeper.
         boolean isNewRoot = path.equals("/")
                 && state.stat(path).filter(stat -> stat.mzxid() == 0).isPresent();
         return isNewRoot ? EMPTY : state.data(path);

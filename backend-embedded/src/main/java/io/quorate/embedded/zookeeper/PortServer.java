@@ -184,6 +184,7 @@ public final class PortServer implements AutoCloseable {
         try {
             selector.select();
             if (!selector.selectedKeys().isEmpty()) {
+                // After this promise, submitted tasks wake no other thread. helpBriefly() runs them on this one.
                 ensemble.driving().promiseHelp();
                 selector.selectedKeys().forEach(this::handle);
                 selector.selectedKeys().clear();

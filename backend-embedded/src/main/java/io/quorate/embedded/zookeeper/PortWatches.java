@@ -14,9 +14,13 @@ import java.util.function.ToLongFunction;
 /**
  * Keeps the watches of the ZooKeeper clients of one member. It fires them when a transaction is applied, and handles
  * the requests that set, check and remove them. Confined to the ensemble's loop.
+ *
+ * <p>{@link EventWork} counts the work for events. Its {@code enforce} closes the clients that cause too much, which
+ * removes their watches, so a client may end in the middle of a loop.
  */
 final class PortWatches {
 
+    // The event types of ZooKeeper's protocol.
     private static final int CREATED = 1;
     private static final int DELETED = 2;
     private static final int CHANGED = 3;
@@ -84,7 +88,7 @@ final class PortWatches {
     /**
      * Notifies the clients that watch what a transaction has changed, in the order of its changes.
      *
-     * @param nodes the node behind each change
+     * @param nodes the node of each change, at the same index. Its access lists decide which clients get the event
      */
     void fire(long zxid, List<NodeChange> changes, List<ChangedNode> nodes) {
         for (int i = 0; i < nodes.size(); i++) {

@@ -56,7 +56,7 @@ final class RecordInput {
         return value;
     }
 
-    /** Reads a text; {@code null} counts as empty, because no record distinguishes the two. */
+    /** Reads a string; {@code null} counts as empty, because no record distinguishes the two. */
     String text() {
         byte[] value = buffer();
         return value == null ? "" : new String(value, StandardCharsets.UTF_8);

@@ -17,6 +17,7 @@ final class RecordOutput {
     private static final int IDLE_BYTES = 512;
 
     private final int maxBytes;
+    // The bytes from the index sent up to the index size wait for the socket.
     private byte[] bytes = new byte[IDLE_BYTES];
     private int sent;
     private int size;

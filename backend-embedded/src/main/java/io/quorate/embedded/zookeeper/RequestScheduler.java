@@ -23,7 +23,7 @@ final class RequestScheduler {
     /** The time of one round from which on work that cannot wait is refused. */
     private static final long OVER_BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The work of one connection. */
+    /** The work of one connection. Its {@code virtualNanos} is its used time, and its {@code number} breaks ties. */
     static final class Task {
         private final BooleanSupplier step;
         private long virtualNanos;
@@ -42,6 +42,7 @@ final class RequestScheduler {
     // The used time of the task that ran last. A task that becomes ready starts from here at least.
     private long virtualNanos;
     private long lastNumber;
+    // The start time of the present round, which identifies it, and the time that the port has used in it.
     private long roundNanos;
     private long usedNanos;
     private boolean running;

@@ -32,7 +32,7 @@ final class WatchListing {
                 }
                 cost += path.length()
                         + STEP_COST * (1 + path.chars().filter(c -> c == '/').count());
-                // A client can watch any text, also one with line breaks.
+                // A client can watch any string, also one with line breaks.
                 if (NodePath.isValid(path) && visible.test(path)) {
                     add(path, table.clients(path));
                 }

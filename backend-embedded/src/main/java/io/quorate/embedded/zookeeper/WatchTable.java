@@ -41,6 +41,7 @@ final class WatchTable {
     /** The estimated heap of a watch without its path. */
     private static final int WATCH_BYTES = 320;
 
+    /** For each path, its clients with the bits of their modes. */
     private final Map<String, Map<ClientConnection, Integer>> watches = new HashMap<>();
     private final Map<ClientConnection, Set<String>> paths = new HashMap<>();
 
@@ -50,7 +51,10 @@ final class WatchTable {
      */
     private final Map<String, Set<ClientConnection>> recursive = new TreeMap<>();
 
-    /** Adds a watch. The client may lose its connection for it, and gets no more watches then. */
+    /**
+     * Adds a watch. Its memory is charged to the client, which may lose its connection if the port's budget is
+     * exceeded. A client that has ended gets no watch.
+     */
     void add(String path, ClientConnection client, Mode mode) {
         if (client.hasEnded()) {
             return;

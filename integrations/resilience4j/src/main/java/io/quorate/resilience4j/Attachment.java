@@ -154,6 +154,7 @@ final class Attachment implements Sharing.Breaker {
     /** A transition from open to open publishes no event, and keeps the attempts and the metrics. */
     private void refreshWait() {
         OpenWait seen = wait;
+        // Null if the wait is right as it is. Otherwise the OpenWait records that the breaker gets the new one.
         Duration left = seen.changeFor(sharing.trialDelay(), ticker.nanos());
         if (left == null || !seen.equals(wait) || breaker.getState() != State.OPEN) {
             return;
@@ -197,6 +198,8 @@ final class Attachment implements Sharing.Breaker {
             return;
         }
         State state = breaker.getState();
+        // At its end, an override restores the manual state that it found, or else closes the breaker. It does so only
+        // if the breaker is still in the state that the override has forced.
         boolean isOverridden = override.isPresent() && state == stateOf(override.get());
         if (!isOverridden && !next.equals(override)) {
             afterOverride = isManual(state) ? state : State.CLOSED;
@@ -205,7 +208,7 @@ final class Attachment implements Sharing.Breaker {
         if (next.isPresent() || isOverridden) {
             transitionTo(next.map(Attachment::stateOf).orElse(afterOverride));
         }
-        // A refresh since the first line has compared with the old value.
+        // A concurrent refresh has compared with the old value of the field, and may have missed a change.
         if (isStarted) {
             refreshOverride();
         }

@@ -35,7 +35,8 @@ public final class Circuit {
     /**
      * A permitted call. Its owner passes it to {@link #end} once.
      *
-     * @param second null unless the call is timed in a window
+     * @param second counts the running calls that began in the same second, so that the window notices those that hang;
+     *     null in a trial, or if the options have no threshold for slow calls
      */
     public record Call(Phase phase, long startNanos, CallWindow.@Nullable Second second) {}
 
@@ -74,6 +75,7 @@ public final class Circuit {
         }
         long now = clock.getAsLong();
         Phase seen = phase;
+        // The window is behind once its current second is over. Moving it needs the lock.
         if (seen instanceof Closed closed && !closed.window().isBehind(now)) {
             return enter(closed, now);
         }
@@ -118,7 +120,9 @@ public final class Circuit {
                 advance();
             }
         }
+        // leave() returns false if the window has already counted the hanging call as slow.
         boolean countsSpeed = second != null && second.leave();
+        // If the window has bad calls but lacks the minimum number, even a good call may open the circuit.
         if (outcome == Outcome.SUCCESS && !isSlow && !window.lacksCalls()) {
             window.addGood(countsSpeed);
         } else if (outcome != Outcome.IGNORED) {

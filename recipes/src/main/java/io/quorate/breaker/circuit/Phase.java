@@ -73,6 +73,7 @@ public sealed interface Phase {
             return true;
         }
 
+        /** Ends a call that does not count, so that another one may take its place. */
         void release() {
             running--;
         }
@@ -86,7 +87,10 @@ public sealed interface Phase {
             }
         }
 
-        /** Returns the next state, which is half-open while the trial continues. */
+        /**
+         * Returns the next state, which is half-open while the trial continues. Also records whether the running calls
+         * have timed out, in which case they count as failures.
+         */
         State verdict(long now, CircuitBreakerOptions options) {
             hasTimedOut = running > 0
                     && now - lastStartNanos >= options.probeTimeout().toNanos();

@@ -22,7 +22,11 @@ final class Tally {
     private final int size;
     private final LongAdder good = new LongAdder();
     private long bad;
+
+    /** The total of good calls at the latest bad call. While that total stays the same, the streak continues. */
     private long goodBeforeStreak;
+
+    /** The number of bad calls in a row, up to the latest bad call. */
     private long streak;
 
     /** The positions of the bad calls in a count-based window. */

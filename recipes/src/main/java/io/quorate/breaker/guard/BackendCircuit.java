@@ -123,6 +123,7 @@ final class BackendCircuit {
                 && ticker.nanos() - call.startNanos()
                         >= options.circuit().slowCallDurationThreshold().toNanos();
         if (!closed) {
+            // The circuit measures the time itself, and counts a late success as a slow call.
             circuit.end(call, wasSlow ? Outcome.SUCCESS : outcome);
         }
     }
@@ -147,7 +148,10 @@ final class BackendCircuit {
 
     // ---------------------------------------------------------------- checks and probes, all under the lock
 
-    /** Does the work that is due, and sets the timer. */
+    /**
+     * Does the work that is due, and sets the timer. The timer runs on the event loop of the oldest open session;
+     * without a session there is none.
+     */
     private void tick() {
         if (closed) {
             return;

@@ -21,7 +21,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a breaker in the backend, as of one revision. Not thread-safe.
+ * The entries of a breaker in the backend, as of one revision. An <i>override</i> is a state that an operator forces on
+ * all instances for a limited time. A <i>report</i> has the state and the recent calls of one instance, which is
+ * <i>failing</i> if its latest call failed or was slow. Not thread-safe.
  *
  * <pre>
  *   {root}/override                      a {@link StoredOverride}, persistent

@@ -48,7 +48,7 @@ public final class BreakerRegistry {
     private final Map<Key, WeakReference<SharedCircuitBreaker>> byRoot = new LinkedHashMap<>();
     private final Map<Subscription, SharedCircuitBreaker> subscribed = new HashMap<>();
 
-    /** The time of each breaker's last use, the oldest first. Its timer keeps a breaker that has calls. */
+    /** The time of each breaker's last use, the oldest first. A breaker with calls renews it once a second. */
     private final Map<SharedCircuitBreaker, Long> kept = new LinkedHashMap<>();
 
     /** Outlives the breakers, because an application may set the options at startup and later use only the name. */

@@ -38,7 +38,10 @@ import org.slf4j.Logger;
  * Keeps the entries of all circuit breakers in memory, through one watch for the whole client. So names cost no
  * watches, and a new or idle breaker knows the shared state at its next call.
  *
- * <p>Its lock guards this class and the {@link Sharing} of all breakers of the client.
+ * <p>Each breaker has a <i>root</i> key. The entries below it are an operator's override and one <i>report</i> for each
+ * instance. After a change of them or of the connection, this class lets the breaker <i>step</i>: publish its own
+ * report and decide again. It also limits the number of reports, and starts the periodic cleanup. Its lock guards this
+ * class and the {@link Sharing} of all breakers of the client.
  */
 final class BreakerWatch {
 
@@ -70,7 +73,9 @@ final class BreakerWatch {
     /** A breaker with a report stays reachable through its timer. */
     private final Map<Key, List<WeakReference<Sharing>>> breakers = new LinkedHashMap<>();
 
+    /** The keys of this session's reports that count towards the limits. */
     private final Set<Key> reports = new HashSet<>();
+
     private final CommitQueue commits = new CommitQueue();
     private final EntryCleanup cleanup = new EntryCleanup(this);
     private final CompletableFuture<Void> firstBatch = new CompletableFuture<>();
@@ -317,6 +322,7 @@ final class BreakerWatch {
 
     private void apply(Key root, WatchBatch batch) {
         byRoot.computeIfAbsent(root, BreakerEntries::new).apply(batch, nanos(), ticker.wallMillis());
+        // A root has no changes only in the first batch of a new watch, which means that it no longer exists.
         if (batch.changes().isEmpty() || batch.changes().contains(new WatchBatch.Change.Removed(root))) {
             byRoot.remove(root);
         }

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps the report of one breaker in the backend, with one commit at a time. {@link Sharing} calls it after each
- * change, and at each tick, which comes once a second. Guarded by the lock of the client's {@link BreakerWatch}.
+ * Keeps the report of one breaker in the backend, with one commit at a time. The report shows the breaker's state and
+ * recent calls to other instances, and ends with the session. {@link Sharing} calls this class in each <i>step</i>:
+ * after each change, and at each <i>tick</i>, which comes once a second. Guarded by the lock of the client's {@link
+ * BreakerWatch}.
  */
 final class ReportWriter {
 
@@ -55,6 +57,7 @@ final class ReportWriter {
         Report stored = entries.report(key);
         boolean exists = entries.hasReport(key);
         Report wanted = source == null ? null : source.apply(session.options().ownerName());
+        // A new report needs one of the client's limited places. The limit is higher for reports about an outage.
         boolean isNeeded = wanted != null
                 && (exists
                         || watch.reserve(
@@ -81,6 +84,7 @@ final class ReportWriter {
                                 : Commit.builder().createOwned(key, wanted.encode()));
     }
 
+    /** Returns whether others need a change before the next tick. The turn is the number of the latest trial. */
     private static boolean isUrgent(boolean exists, @Nullable Report stored, Report wanted) {
         return stored == null
                 ? !exists && wanted.state() != State.CLOSED

@@ -25,8 +25,10 @@ import org.jspecify.annotations.Nullable;
  * things: an operator's {@linkplain #override() override}, and a {@linkplain #trialDelay() delay} of the next trial
  * while other instances test the same outage. Without other instances, or without the backend, there is no delay.
  *
- * <p>A <i>step</i> publishes the report and computes the advice again. A <i>tick</i> is the step that runs once a
- * second while the breaker has calls or is not closed.
+ * <p>Each instance publishes a <i>report</i> with its state, its recent calls and its <i>turn</i>: the number of its
+ * latest trial, which is one more than the highest that it saw in any report. An instance is <i>failing</i> if its
+ * latest call failed or was slow. A <i>step</i> publishes the report and computes the {@code Advice} again. A
+ * <i>tick</i> is the step that runs once a second while the breaker has calls or is not closed.
  *
  * <p>Safe for use by many threads. No method waits for the backend, and a breaker with regular calls takes no lock.
  */
@@ -50,7 +52,10 @@ public final class Sharing implements AutoCloseable {
         void refresh();
     }
 
-    /** The results of a step, for threads without the lock. */
+    /**
+     * The results of a step, for threads without the lock. {@code trialNanos} is the earliest time of the next trial.
+     * {@code evidence} has the calls of other instances that may help to open this breaker.
+     */
     private record Advice(
             @Nullable ManualOverride override, long overrideEndsNanos, long trialNanos, RecentCalls evidence) {}
 
@@ -63,6 +68,8 @@ public final class Sharing implements AutoCloseable {
     private volatile boolean hadCall;
     private volatile boolean hadOutcome;
     private volatile boolean hadSuccess;
+
+    /** The number of bad calls since the last good one. */
     private volatile int streak;
 
     private volatile State state = State.CLOSED;
@@ -71,11 +78,17 @@ public final class Sharing implements AutoCloseable {
 
     // The watch's lock guards the fields below.
     private Timer timer;
+
+    /** The time of the next tick. */
     private long tickNanos;
+
     private long lastCallNanos;
     private long lastOutcomeNanos;
     private long lastSuccessNanos;
+
+    /** How many recoveries of failing instances this client had seen when the breaker last opened. */
     private long recoveriesAtOpening;
+
     private boolean isClosed;
 
     /** Null until the breaker has made a trial. So a short outage runs exactly as without sharing. */
@@ -236,6 +249,7 @@ public final class Sharing implements AutoCloseable {
             schedule(now, isTick, hasCalls || !isWritten || (isActive && state != State.CLOSED));
             boolean isNews = !Objects.equals(before.override(), advice.override())
                     || (state == State.OPEN && (before.trialNanos() - now > 0 || advice.trialNanos() != now));
+            // An idle breaker has no ticks. The refresh lets it close itself.
             if (isTick || isNews || (!isActive && state != State.CLOSED)) {
                 watch.lock().report(breaker::refresh);
             }
@@ -255,6 +269,7 @@ public final class Sharing implements AutoCloseable {
         boolean hasCalls = hadCall;
         if (hasCalls && (isTick || !isTicking)) {
             lastCallNanos = now;
+            // Only a tick clears the flag, so that onCall() writes it at most once between two ticks.
             hadCall = !isTick;
         }
         return hasCalls;

@@ -9,7 +9,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides when an open breaker may make its next trial. It covers the time from one trial of its instance to the next.
+ * Decides when an open breaker may make its next trial. A trial is the half-open state, in which calls test the failing
+ * service. The breaker creates a new object at each trial, which covers the time until the next one.
+ *
+ * <p>Each instance publishes a <i>report</i> in the backend, with its state and its <i>turn</i>, the number of its
+ * latest trial. A trial takes the highest turn in all reports plus one, as in a Lamport clock, so a lower turn means an
+ * older trial. Simultaneous trials may get the same turn; the keys of the reports then decide.
  *
  * <p>The trial of another failing instance counts like an own one, so the wait begins again. Only the instances that
  * were there at the own trial can cause that, and each only once, so none waits forever. After the wait, the instance
@@ -24,8 +29,9 @@ final class TrialTurns {
     private static final long SLOT_NANOS = Duration.ofMillis(250).toNanos();
 
     /**
-     * One in so many instances may begin a trial with any call. If rare calls of all instances arrive together, no
-     * report comes in time. So the others begin only after a rejected call has shown that the turn is still free.
+     * Only the first quarter of the order counts its delay from the end of the wait. The others count it from the first
+     * call that they reject after the wait. Otherwise, if calls are rare and reach all instances together, all delays
+     * would be over, and each instance would begin a trial before it sees another one's report.
      */
     private static final int READY_ONE_IN = 4;
 
@@ -34,10 +40,19 @@ final class TrialTurns {
     /** The instances whose trial can still restart the wait. */
     private final Set<Key> awaited = new HashSet<>();
 
+    /** When the wait began: at the own trial, or when this instance last noticed another one's. */
     private long lastTrialNanos;
+
+    /**
+     * The time of the first call that was noticed after the wait; until then, an earlier time. The breaker is open, so
+     * it has rejected that call.
+     */
     private long rejectedNanos;
 
-    /** Begins with the trial of the given number. */
+    /**
+     * Begins the wait at a trial. The turn is 0 if the breaker has opened on the failures of other instances, and has
+     * made no trial yet.
+     */
     TrialTurns(long turn, Collection<Peer> present, long now) {
         present.forEach(peer -> awaited.add(peer.key()));
         this.turn = turn;
@@ -50,13 +65,15 @@ final class TrialTurns {
     }
 
     /**
-     * Returns the earliest time of the next trial. Call it after each change of the reports, and once a second.
+     * Restarts the wait if another instance has made a trial, notes a rejected call, and returns the earliest time of
+     * the next trial. Call it after each change of the reports, and once a second.
      *
      * @param others the other instances that are open for the same reason
      * @param waitNanos this instance's own wait in the open state
      * @param lastCallNanos the time of this instance's latest call, even a rejected one
      */
     long notBefore(Key own, List<Peer> others, long waitNanos, long lastCallNanos, long now) {
+        // The place in the order is the number of instances with an older trial.
         int place = 0;
         for (Peer other : others) {
             long otherTurn = other.report().turn();

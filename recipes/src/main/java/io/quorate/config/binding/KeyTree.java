@@ -20,7 +20,9 @@ final class KeyTree {
     /** The key as it was spelled; empty without a value. */
     private String key = "";
 
+    /** The kind of the value: a string, or a document's group, list or null. Null if no key ends at this node. */
     private @Nullable Kind kind;
+
     private @Nullable String text;
     private boolean read;
 
@@ -47,7 +49,7 @@ final class KeyTree {
         return Optional.empty();
     }
 
-    /** Returns the child with a valid name, or null if there is none. */
+    /** Returns the child with a valid name and marks it as known, or returns null if there is none. */
     @Nullable
     KeyTree child(String name) {
         KeyTree child = children.get(name);
@@ -62,7 +64,7 @@ final class KeyTree {
         names = expected.isEmpty() ? "; there are none" : "; there are " + String.join(", ", expected);
     }
 
-    /** Returns the children of a map, for which all names are valid. */
+    /** Returns the children of a map and marks them as known, because all names are valid. */
     Map<String, KeyTree> entries() {
         children.values().forEach(child -> child.known = true);
         return children;

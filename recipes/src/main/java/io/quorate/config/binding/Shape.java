@@ -31,7 +31,11 @@ sealed interface Shape {
     @Nullable
     Object read(@Nullable KeyTree node, String path, List<String> problems);
 
-    /** Appends the components that a name stands for to a path, and returns the shape there, or null if unknown. */
+    /**
+     * Resolves a key, or a name in a document, below this shape. Appends its segments to the path, spelled as the
+     * record's components are: {@code pool.max-size} appends {@code pool} and {@code maxSize}. Returns the shape there,
+     * or null if unknown.
+     */
     default @Nullable Shape follow(String name, List<String> path) {
         Shape shape = this;
         for (String segment : KeySpelling.segments(name)) {
@@ -162,7 +166,10 @@ sealed interface Shape {
             return problems.size() > before ? null : Collections.unmodifiableMap(elements);
         }
 
-        /** A name in a document is one key of the map, so it needs no brackets. It may have them where a key does. */
+        /**
+         * Takes the whole name as one key of the map. Elsewhere brackets protect dots and slashes, as in {@code [a.b]}.
+         * A document needs none, but may have them.
+         */
         @Override
         public Shape follow(String name, List<String> path) {
             path.add(name.matches("(?=.*[./])\\[[^\\]]*+]") ? name.substring(1, name.length() - 1) : name);

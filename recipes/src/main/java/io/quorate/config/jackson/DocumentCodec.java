@@ -41,6 +41,8 @@ public abstract class DocumentCodec<T> implements ConfigCodec<T>, ValueCodec<T> 
 
     private final Class<T> type;
     private final String format;
+
+    /** Whether the type may contain a secret. The whole document is then reported as one. */
     private final boolean isSecret;
 
     /** Creates the value by the rules for keys. Null if it cannot, or would ignore a setting of the user's mapper. */
@@ -83,6 +85,7 @@ public abstract class DocumentCodec<T> implements ConfigCodec<T>, ValueCodec<T> 
      */
     abstract boolean reportUnknown(byte[] document, int skipped, BiConsumer<String, String> unknown);
 
+    /** Returns the binder for the type and the classes within it, or throws the reason why the mapper must bind it. */
     private RecordCodec<T> binder(Set<Class<?>> parts, Predicate<Class<?>> hasSettings) {
         RecordCodec<T> found = RecordCodec.of(type);
         for (Class<?> part : parts) {

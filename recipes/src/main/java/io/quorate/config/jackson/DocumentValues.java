@@ -25,6 +25,8 @@ final class DocumentValues {
     private final boolean isYaml;
     private final boolean isForMapper;
     private final List<TextValue> values = new ArrayList<>();
+
+    /** The path of the current token: the current name or index in each open group or list. */
     private final List<String> names = new ArrayList<>();
 
     /** The index of the next element for each open list, and -1 for each open group. */
@@ -58,6 +60,7 @@ final class DocumentValues {
             }
             case "FIELD_NAME", "PROPERTY_NAME" -> {
                 names.set(last, text);
+                // A width of 2 means no quotes. In quotes, it is an ordinary name.
                 refuseIf(isYaml && text.equals("<<") && width == 2, "a merge key is not supported; write out its keys");
             }
             default -> {

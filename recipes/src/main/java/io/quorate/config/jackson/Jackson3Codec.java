@@ -37,7 +37,9 @@ import tools.jackson.databind.type.LogicalType;
  */
 public final class Jackson3Codec<T> extends DocumentCodec<T> {
 
+    /** Reads configurations. Unlike {@code valueReader}, for atomic values, it always refuses missing properties. */
     private final ObjectReader reader;
+
     private final ObjectReader valueReader;
     private final ObjectWriter writer;
 
@@ -152,7 +154,10 @@ public final class Jackson3Codec<T> extends DocumentCodec<T> {
         }
     }
 
-    /** Returns whether the user's mapper reads a class differently from a new one. The mapper must then bind it. */
+    /**
+     * Returns whether the user's mapper reads a class differently from a new one. The mapper must then bind the whole
+     * document, because Quorate's own binding of records would ignore the difference.
+     */
     private static boolean hasSettings(ObjectMapper mapper, Class<?> part) {
         if (!settings(mapper, part).equals(settings(JsonMapper.shared(), part))) {
             return true;

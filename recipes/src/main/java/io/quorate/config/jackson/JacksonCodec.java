@@ -53,7 +53,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JacksonCodec<T> extends DocumentCodec<T> {
 
+    /** Reads configurations. Unlike {@code valueReader}, for atomic values, it always refuses missing properties. */
     private final ObjectReader reader;
+
     private final ObjectReader valueReader;
     private final ObjectWriter writer;
 
@@ -171,7 +173,10 @@ public final class JacksonCodec<T> extends DocumentCodec<T> {
         }
     }
 
-    /** Returns whether the user's mapper reads a class differently from a new one. The mapper must then bind it. */
+    /**
+     * Returns whether the user's mapper reads a class differently from a new one. The mapper must then bind the whole
+     * document, because Quorate's own binding of records would ignore the difference.
+     */
     private static boolean hasSettings(ObjectMapper mapper, Class<?> part) {
         if (!settings(mapper, part).equals(settings(new ObjectMapper(), part))) {
             return true;

@@ -14,7 +14,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Inspects the type of a document, in the same way for both versions of Jackson. */
+/**
+ * Inspects the type of a document, in the same way for both versions of Jackson. {@link DocumentCodec} uses the answers
+ * to decide whether Quorate's rules for records or Jackson's mapper create the value. A <i>part</i> is the type itself,
+ * or a class within its records.
+ */
 final class Types {
 
     private Types() {}

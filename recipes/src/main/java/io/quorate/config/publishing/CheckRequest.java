@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the running instances to check one candidate, which is the configuration after an update. Writes it into an
- * entry that the session owns, waits until each instance has answered in its status or is gone, and removes it. Call
- * {@link #send} once, from any thread. The later steps run on its own serial executor.
+ * entry that the session owns, waits until each instance has answered in its status or is gone, and removes it. An
+ * instance's status is the value of its <i>ticket</i>, an entry that ends with its session. Call {@link #send} once,
+ * from any thread. The later steps run on its own serial executor.
  */
 final class CheckRequest implements WatchListener {
 

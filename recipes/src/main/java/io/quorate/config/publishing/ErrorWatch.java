@@ -22,12 +22,14 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Collects the request counts of the instances while a step of a rollout bakes, and compares their error rates.
+ * Collects the request counts of the instances while a step of a rollout bakes, and compares their error rates. A step
+ * gives the new revision to further instances, and <i>bakes</i> while it watches them for a fixed time.
  *
- * <p>The publisher begins each round by writing a question into an entry that all instances watch. So all counts cover
- * the same intervals. With timers of their own, the instance that reports first would seem to be the only victim of an
- * outage. An interval counts for an instance only if it ran the same revision at both ends, so instances may join or
- * leave a step.
+ * <p>The publisher begins each round by writing a question into an entry that all instances watch. Each one answers in
+ * its status with its totals; the difference between two answers is one interval. So all counts cover the same
+ * intervals. With timers of their own, the instance that reports first would seem to be the only victim of an outage.
+ * An interval counts for an instance only if it ran the same revision at both ends, so instances may join or leave a
+ * step.
  *
  * <p>Confined to the serial executor of the rollout.
  */
@@ -53,8 +55,12 @@ final class ErrorWatch {
     /** Divides the false alarms among all rounds of all steps, which is the Bonferroni correction. */
     private final double level;
 
+    /** The requests of this step under the new revision. {@code others} has those under any other revision. */
     private final Map<SessionId, Share> updated = new HashMap<>();
+
     private final Map<SessionId, Share> others = new HashMap<>();
+
+    /** The instances that were counted as updated in an earlier step. */
     private final Set<SessionId> updatedEarlier = new HashSet<>();
 
     private long revision;
@@ -100,7 +106,8 @@ final class ErrorWatch {
     }
 
     /**
-     * Returns why the revision must be withdrawn. Call it after each change of the instances or the rollout's entry.
+     * Ends the round if all instances have answered, and returns why the revision must be withdrawn. Call it after each
+     * change of the instances or the rollout's entry.
      */
     Optional<String> problem() {
         if (!isAnswered()
@@ -183,8 +190,9 @@ final class ErrorWatch {
     }
 
     private ErrorComparison comparison() {
-        // Only the others can show that an outage has begun since an earlier step. Without them, the past of that
-        // step's instances is too old to compare.
+        // An instance that was updated in an earlier step has its baseline from before that step, so an outage since
+        // then looks like a rise. The instances on the old revision would show such an outage too. If there are none,
+        // count only the instances that this step has updated.
         Map<SessionId, Share> latest = new HashMap<>(updated);
         latest.keySet().removeAll(updatedEarlier);
         Share ours = Share.sum(others.isEmpty() && !latest.isEmpty() ? latest : updated);

@@ -43,6 +43,10 @@ import org.slf4j.Logger;
  * Publishes one update: reads the configuration, computes the new one, lets the instances check it, and commits it on
  * the condition that the {@link Head}, which names the revisions in use, has not changed. Otherwise it starts again,
  * unless the call has ended. Its stages run one after the other, on the threads that complete its requests.
+ *
+ * <p>A <i>canary</i> is a revision that only chosen instances run. A <i>rollout</i> is a series of publishes that give
+ * one canary to more and more instances. The <i>witnesses</i> of a change are the instances that use a changed key; a
+ * canary for a share of the instances is chosen among them.
  */
 final class Publish {
 
@@ -90,11 +94,13 @@ final class Publish {
     CompletableFuture<ConfigCheck> checkOnly() {
         return read().thenCompose(attempt -> attempt.ask().thenApply(answers -> {
             if (attempt.tree.headEntry().isEmpty() && !attempt.instances.isEmpty()) {
+                // The check has created the parents of a configuration that was never published.
                 store.removeParents();
             }
             ConfigCheck check = attempt.decide(answers);
             request.canary()
                     .filter(target -> check.isAccepted() || answers.replies().isEmpty())
+                    // Throws, as the publish would, if the canary's instances cannot be chosen.
                     .ifPresent(target -> attempt.choose(target, answers));
             return check;
         }));
@@ -115,6 +121,7 @@ final class Publish {
         return store.read(tree -> {
             CompletableFuture<Content> published = published(tree);
             return published
+                    // The Difference only serves as a pair.
                     .thenCombine(base(tree, published), Difference::new)
                     .thenCompose(read -> instances.thenCombine(
                             revisions, (running, kept) -> new Attempt(tree, read.from(), read.to(), running, kept)));
@@ -154,12 +161,23 @@ final class Publish {
 
         private final ConfigTree tree;
         private final Head head;
+
+        /** The published revision. */
         private final Content before;
+
+        /**
+         * The entries that the update applies to: the published ones, or those of a rollback's or promotion's revision.
+         */
         private final ConfigEntries base;
+
         private final ConfigEntries after;
         private final Bytes stored;
         private final List<InstanceEntry> instances;
+
+        /** The keys of all stored revisions. The commit deletes those that the new head no longer names. */
         private final List<Key> revisions;
+
+        /** The instances that have announced their shutdown to this rollout. They are neither asked nor chosen. */
         private final OrderlyStops stops;
 
         /** The changed keys, if the choice of a canary depends on them. */
@@ -311,7 +329,10 @@ final class Publish {
                     : Witnesses.of(answers.replies(), changed);
         }
 
-        /** Prefers the instances that have answered, because a silent one may have been killed. */
+        /**
+         * Chooses the instances of the canary, and sets {@code witnesses}. Prefers the instances that have answered,
+         * because a silent one may have been killed.
+         */
         private List<SessionId> choose(CanaryTarget target, Answers answers) {
             List<Instance> running = instances.stream()
                     .map(InstanceEntry::instance)
@@ -323,6 +344,7 @@ final class Publish {
         }
 
         private CompletableFuture<Publication> write(Answers answers, Optional<ConfigCheck> check) {
+            // A promotion without further changes keeps the canary's number, author and comment.
             boolean isNew = options.base() != ConfigUpdate.Base.CANARY || !after.equals(base);
             // Revisions outlive a head that an operator has deleted by hand.
             long number = isNew
@@ -353,6 +375,7 @@ final class Publish {
             return kind + " has replaced it with revision " + successor;
         }
 
+        /** Returns the head with the length of the history that the update sets, if it sets one. */
         private Head limited() {
             return head.keep(options.historyLimit().orElse(head.limit()));
         }
@@ -364,7 +387,7 @@ final class Publish {
             Commit.Builder commit = store.replaceHead(tree, next, revisions);
             revision.ifPresent(value -> commit.create(store.keys().revision(result.revision()), value));
             if (options.base() == ConfigUpdate.Base.CANARY && !head.rollout().isEmpty()) {
-                // The end of a rollout does not change the head.
+                // A rollout may end just by losing its session-owned entry, which does not change the head.
                 commit.guard(Guard.exists(store.keys().root().child(head.rollout())));
             }
             return call.commit(store.session(), commit.build(), action(next, result))

@@ -60,7 +60,7 @@ import java.util.stream.Stream;
  *
  * <p>The canary counts only while an entry of this session exists, the marker. So a failed step, a cancelled call and
  * the death of the publisher all withdraw it in the same way: that entry disappears. A failed step first writes its
- * reason into the head.
+ * reason into the head, the entry that names the published revision and the canary.
  *
  * <p>Confined to its own serial executor.
  */
@@ -72,7 +72,10 @@ final class RolloutRun {
     private final PublisherCall call;
     private final Consumer<String> progress;
     private final Key marker;
+
+    /** The entry through which {@link ErrorWatch} asks the instances for their request counts. */
     private final Key question;
+
     private final Executor executor = new SerialExecutor("the rollout of a configuration", Runnable::run);
     private final Timer timer;
     private final ErrorWatch errors;
@@ -95,6 +98,7 @@ final class RolloutRun {
     /** Tests the condition that the rollout waits for. */
     private Runnable onChange = () -> {};
 
+    /** The number of the new revision; 0 until the first step has published it. */
     private long revision;
 
     /** The instances of the step that is baking, or that baked last. */
@@ -103,6 +107,7 @@ final class RolloutRun {
     /** The instances that use the change, by the check of the latest step. Those outside the canary are not updated. */
     private Witnesses witnesses = Witnesses.NONE;
 
+    /** The instances that have announced their shutdown, by adding their session to the marker's value. */
     private OrderlyStops stops = OrderlyStops.NONE;
 
     RolloutRun(ConfigStore store, ConfigUpdate update, Rollout plan, PublisherCall call, Consumer<String> progress) {
@@ -213,7 +218,8 @@ final class RolloutRun {
                     if (absent == null) {
                         return failedFuture(failure);
                     }
-                    // The watch of the tickets may be ahead of the watch of the entry.
+                    // Read the marker again: the instance's absence may be noticed before the watch reports its
+                    // announcement.
                     return store.tree()
                             .thenComposeAsync(
                                     tree -> {
@@ -261,6 +267,7 @@ final class RolloutRun {
     /** Waits until the instances of the canary run it, and then for the time that they must stay healthy. */
     private CompletableFuture<?> bake() {
         List<SessionId> chosen = head.canary().map(Canary::instances).orElse(List.of());
+        // A step that adds no instance has nothing to test.
         if (!chosen.isEmpty() && baked.containsAll(chosen)) {
             return completedFuture(true);
         }
@@ -325,6 +332,7 @@ final class RolloutRun {
                 .toList();
     }
 
+    /** Throws if the step has failed. {@code isApplied} says that all its instances have begun to run the canary. */
     private void requireSound(boolean isApplied) {
         if (!head.rollout().equals(marker.name())) {
             throw new StepFailure(head.withdrawn().getOrDefault(revision, Head.ENDED_BY_OPERATOR));

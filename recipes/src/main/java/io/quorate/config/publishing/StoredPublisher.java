@@ -255,6 +255,7 @@ public final class StoredPublisher implements ConfigPublisher {
         String what = verb + " configuration '" + name + "'";
         return context.await(timeout, () -> run(call, operation), () -> {
             TimeoutExceededException late = new TimeoutExceededException(what, timeout, "the backend did not answer");
+            // Ending the call stops further commits, and returns whether an earlier one may have happened.
             return call.end()
                     ? new OutcomeUnknownException(
                             what + " was not confirmed within " + Durations.format(timeout)

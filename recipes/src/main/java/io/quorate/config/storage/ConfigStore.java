@@ -36,6 +36,11 @@ import java.util.function.Predicate;
  * Reads and changes the entries of one configuration on one session: its revisions, the head that names those in use,
  * and the statuses of the instances. Publishers and watchers each create one for a session. Its futures complete on the
  * event loop.
+ *
+ * <p>The <i>tree</i> is the subtree that watchers follow. It has the head, the session-owned entries of checks and
+ * rollouts, and perhaps a <i>plain tree</i>: keys that another tool has written, which count as revision 0. The
+ * revisions and the statuses lie outside it. A revision never changes. The head lists the published ones, the withdrawn
+ * ones, and the <i>canary</i>, which only some instances run.
  */
 public record ConfigStore(RecipeContext context, Session session, String name, ConfigKeys keys) {
 
@@ -44,7 +49,7 @@ public record ConfigStore(RecipeContext context, Session session, String name, C
         private final AtomicLong last = new AtomicLong();
     }
 
-    /** Returns an unused key for a candidate or a rollout. */
+    /** Returns an unused key for a session-owned entry. The kind is one of the prefixes in {@link ConfigTree}. */
     public Key newKey(String kind) {
         long id = context.shared(Ids.class, client -> new Ids()).last.incrementAndGet();
         return keys.root().child(kind + session.id() + "-" + id);

@@ -19,6 +19,10 @@ import java.util.stream.Stream;
  * <p>The children whose names begin with a dot are Quorate's: the {@link Head}, the candidates that publishers ask the
  * instances to check, and two entries for each running rollout. Sessions own all but the head. All other entries are a
  * plain tree that another tool has written. It counts as revision 0.
+ *
+ * <p>The head names the published revision and the <i>canary</i>, a revision that only some instances run. A rollout
+ * gives a canary to more and more instances. Its canary counts only while its {@link #ROLLOUT} entry exists, and
+ * instances that shut down add their session to that entry.
  */
 public record ConfigTree(Key root, SortedMap<Key, Entry> entries) {
 

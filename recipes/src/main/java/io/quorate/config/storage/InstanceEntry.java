@@ -34,6 +34,10 @@ import java.util.stream.Stream;
  * The stored status of one watcher: the revision that it runs, its health, and its answers to the checks that
  * publishers have requested. The watcher formats it, and publishers parse it.
  *
+ * <p>A <i>candidate</i> is a configuration that a publisher asks the watchers to check before it is published. A
+ * <i>canary</i> is a revision that only some instances run. An answer encodes a subset of keys as one digit for each
+ * key, so both sides must iterate over the same keys in the same order.
+ *
  * @param key the key of its ticket, which is an entry that ends with the watcher's session
  * @param fields the whole value
  */
@@ -129,7 +133,10 @@ public record InstanceEntry(Key key, Instance instance, Fields fields) {
         return fields.format(ANSWER_HEADING).utf8();
     }
 
-    /** Returns a digit for each changed key, and then a space and the kind. */
+    /**
+     * Returns a digit for each changed key, and then a space and the kind of use, which distinguishes instances that
+     * use different parts of the same document.
+     */
     public static String describe(ChangeUse use, Set<String> changed) {
         return bits(changed, use.keys()::contains) + " " + use.kind();
     }

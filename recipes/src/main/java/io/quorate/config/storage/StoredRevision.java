@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The stored form of a revision or a candidate, which never changes: a heading, a time, the author, the comment, the
- * number of keys, and then keys and values with their lengths.
+ * The stored form of a configuration's revision, or of a candidate that the instances check before a publish. It never
+ * changes, and has a heading, a time, the author, the comment, the number of keys, and then keys and values with their
+ * lengths.
  *
  * @param restoredAt the time of the publish in milliseconds if the entry was restored from a backup, which gives it a
  *     new creation time; otherwise 0

@@ -34,7 +34,10 @@ import org.slf4j.Logger;
 /**
  * Decides which snapshot of a configuration is current: the instance's canary if that is valid, or else the published
  * revision. If neither is, the snapshot stays. If there is none to keep, the newest valid earlier revision becomes
- * current.
+ * current. The selector also answers publishers that ask whether this instance would accept an update.
+ *
+ * <p>A <i>canary</i> is a revision that only chosen instances run. The <i>last good file</i> is a local copy of the
+ * last valid published revision, for a start without the backend.
  *
  * <p>Confined to the callback executor of the watcher, except for {@link #rejection()} and {@link #whyNoSnapshot()}. If
  * the user's code throws, only the step that called it fails.
@@ -256,6 +259,8 @@ final class ConfigSelector<T> {
         if (!offer.problems().isEmpty()) {
             return offer.problems();
         }
+        // Without a head, the offer is revision 0: the keys that another tool has written, or none. That is a deletion
+        // if this instance runs a published revision, or if all such keys have disappeared.
         boolean isDeleted = !offer.hasHead()
                 && current != null
                 && (current.content().revision() > 0

@@ -33,7 +33,10 @@ final class HealthProbe {
     private final Executor checks;
     private final Timer timer;
     private final Runnable onChange;
+
+    /** Announces this instance's shutdown to the rollout, which then replaces it instead of failing. */
     private final Runnable onStopping;
+
     private Optional<Long> canary = Optional.empty();
     private Optional<String> problem = Optional.empty();
     private boolean hasPassed;

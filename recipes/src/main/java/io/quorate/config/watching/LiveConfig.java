@@ -39,7 +39,9 @@ import org.slf4j.Logger;
 
 /**
  * Watches one configuration: passes the revisions that its head entry names (the published one and a canary) to a
- * {@link ConfigSelector}, and reports its decisions to the user and to the publishers.
+ * {@link ConfigSelector}, and reports its decisions to the user and to the publishers. A canary is a revision that only
+ * chosen instances run. Until the backend answers, the watcher falls back to its <i>last good file</i>, a local copy of
+ * the last valid revision, or to the defaults.
  *
  * <p>The serial executor applies the batches and writes the status. The selector, the file and their timers are
  * confined to {@link #callbacks()}, because they run the user's code or may block. A slow listener therefore delays the
@@ -56,14 +58,23 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
     private final ConfigSelector<T> selector;
     private final Optional<StatusReporter> status;
     private final Optional<LastGoodConfig> lastGoodFile;
+
+    /** Refuses access to the file once the watcher stops, and lets closing wait for an access in progress. */
     private final FileGate fileGate = new FileGate(toString());
+
     private final Timer closeTimeout = newTimer();
+
+    /** Passes the loaded revisions to the selector. A busy selector receives only the latest offer. */
     private final Listeners<ConfigSelector.Offer> offers = new Listeners<>(toString(), this::runUnlessClosed);
+
     private final Listeners<ConfigSnapshot<T>> snapshots = newListeners();
     private final Listeners<Rejection> rejections = newListeners();
     private final Timer fallback = new Timer(context(), this::runUnlessClosed);
     private final Timer nextAttempt = new Timer(context(), this::runUnlessClosed);
+
+    /** Leaves the canary once the session has been disconnected for its timeout. */
     private final Timer cutOff = newTimer();
+
     private @Nullable ConfigStore store;
     private Subscription sessionState = () -> {};
     private boolean hasFallenBack;

@@ -15,7 +15,8 @@ import java.util.Optional;
 
 /**
  * Remembers how many requests an instance has recently served with which revision. A rollout asks for these counts by
- * writing a question into its entry, and the answer becomes a part of the instance's status.
+ * writing a question into its entry, and the answer becomes a part of the instance's status. The rollout compares the
+ * errors under its canary, the revision on trial, with a baseline from before.
  *
  * <p>Confined to the serial executor of the watcher.
  */
@@ -40,7 +41,10 @@ final class RequestHistory {
     /** The newest comes first. */
     private final Deque<Slice> slices = new ArrayDeque<>();
 
+    /** All requests up to the end of the newest slice. */
     private Tally total = Tally.NONE;
+
+    /** The revision that serves requests now; -1 before the first one, and during a change. */
     private long revision = -1;
 
     /** The last revision that the instance ran as all others did. */
@@ -49,8 +53,12 @@ final class RequestHistory {
     /** The canary that {@link #before} precedes; -1 outside a canary. */
     private long canary = -1;
 
+    /** The baseline. It is fixed when a canary begins here, or else when a rollout first asks. */
     private Tally before = Tally.NONE;
+
+    /** Identifies the rollout that asked last, by the backend revision that created its entry; -1 for none. */
     private long rollout = -1;
+
     private RequestReport report = RequestReport.IDLE;
 
     RequestHistory(RequestCounts counts, Timer timer) {

@@ -27,7 +27,9 @@ import org.slf4j.Logger;
 
 /**
  * Reads the revisions that one watcher should run, whenever the head of its configuration changes: the published one,
- * and a canary if that is for this instance. Offers them to the {@link ConfigSelector}.
+ * and a canary if that is for this instance. Offers them to the {@link ConfigSelector}. The head is the entry that
+ * names these revisions. A canary is a revision that only chosen instances run; a rollout gives it to more and more of
+ * them.
  *
  * <p>At most one read is under way, and the states that arrive meanwhile become one. Confined to the serial executor of
  * the watcher.
@@ -38,7 +40,7 @@ final class RevisionLoader {
      * The things that decide what the watcher should run.
      *
      * @param headCreated distinguishes a configuration from a deleted one, whose revisions had the same numbers
-     * @param plain the plain tree if it counts, which is until the first publish
+     * @param plain the keys that another tool has written; they count only until the first publish
      */
     private record Target(
             ConfigStore store,
@@ -51,11 +53,16 @@ final class RevisionLoader {
 
     private final Executor executor;
     private final Consumer<ConfigSelector.Offer> offers;
+
+    /** The latest target. Null discards the result of a running read, and lets the next tree start a new one. */
     private @Nullable Target wanted;
+
     private @Nullable ConfigTree tree;
     private @Nullable ConfigEntries plain;
     private ConfigSelector.@Nullable Offer offered;
     private boolean isReading;
+
+    /** The name of the running rollout; empty if there is none. */
     private String rollout = "";
 
     /** The watcher never returns to a rollout that it has left, so that the publisher cannot miss the interruption. */
@@ -150,6 +157,7 @@ final class RevisionLoader {
     private void onRead(Target target, ConfigTree named, ConfigSelector.@Nullable Offer offer, Throwable failure) {
         boolean isLatest = target.equals(wanted);
         if (wanted != null && !target.store().session().state().isTerminal()) {
+            // An outdated published revision is still progress, but an outdated canary may have been withdrawn.
             if (offer != null && (isLatest || offer.canary().isEmpty())) {
                 offer(offer);
             } else if (isLatest) {

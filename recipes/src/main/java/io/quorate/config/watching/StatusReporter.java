@@ -42,6 +42,10 @@ import org.jspecify.annotations.Nullable;
  * publishers. The status is the value of a ticket, which is an entry that ends with the session. An answer stays until
  * the next write after its check, which saves a commit for each instance.
  *
+ * <p>A publisher requests a check by writing a <i>candidate</i>, the configuration after its update, into the watched
+ * tree. A <i>rollout</i> gives a revision, its <i>canary</i>, to more and more instances. The reporter sends it the
+ * request counts, and announces a shutdown so that it is not taken for a crash.
+ *
  * <p>Confined to the serial executor of the watcher. The user's codec and validators run on its callback executor.
  */
 final class StatusReporter {
@@ -64,13 +68,16 @@ final class StatusReporter {
     /** The open candidates by their ids. Kept as one state, so that none pile up while the user's code hangs. */
     private final Listeners<Map<Long, Entry>> candidates;
 
-    /** Confined to the callback executor. */
+    /** The ids of the open candidates whose check has begun. Confined to the callback executor. */
     private final Set<Long> checked = new HashSet<>();
 
     private final Map<Long, String> answers = new TreeMap<>();
     private Optional<? extends ConfigSnapshot<?>> current = Optional.empty();
     private Optional<Rejection> rejection = Optional.empty();
+
+    /** Why a listener has failed to apply the current snapshot. */
     private Optional<String> failure = Optional.empty();
+
     private volatile @Nullable Seen seen;
 
     StatusReporter(

@@ -50,7 +50,10 @@ final class Backlog {
     /** The ranges that the store watches for this session. Each exchange sends only the difference. */
     private Set<KeyRange> watchedInStore = Set.of();
 
+    /** The number of the last exchange. The store recognizes a repeated exchange by it. */
     private long number;
+
+    /** The revision of the last reply. The store reports the watched changes after it. */
     private long seenRevision;
 
     /** Whether a caller has cancelled an operation since the last search for such operations. */
@@ -122,6 +125,7 @@ final class Backlog {
         watches.removeIf(ExchangeWatch::isClosed);
         Set<KeyRange> before = watchedInStore;
         watchedInStore = watches.stream().map(ExchangeWatch::range).collect(Collectors.toSet());
+        // The session sets the last argument, the maintenance flag, each time that it sends the exchange.
         return new Exchange(
                 ++number,
                 seenRevision,
@@ -154,11 +158,15 @@ final class Backlog {
         return all.stream().filter(range -> !others.contains(range)).collect(Collectors.toSet());
     }
 
-    /** Delivers the batches of a reply and then its results, so that no result overtakes a watch. */
+    /**
+     * Delivers the batches of a reply and then its results, so that no result overtakes a watch.
+     *
+     * @param gap whether this is the first reply after a lost connection
+     */
     void deliver(Exchange.Reply reply, boolean gap) {
         seenRevision = reply.revision();
         watches.forEach(watch -> watch.update(reply, gap));
-        // The same exchange is sent again, so its requests stay in "sent".
+        // The store has only renewed the session. The same exchange is sent again, so its requests stay in "sent".
         if (reply.postponed()) {
             return;
         }
@@ -217,6 +225,9 @@ final class Backlog {
                 : ((Loading) request).watch().isClosed();
     }
 
+    /**
+     * A ticket is a queue entry, such as that of a lock holder. Its removal is never dropped, or it would block others.
+     */
     private static boolean isDequeue(Request request) {
         return request instanceof Writing writing && writing.write() instanceof Exchange.Write.Dequeue;
     }

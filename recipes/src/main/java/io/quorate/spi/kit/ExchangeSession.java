@@ -44,7 +44,10 @@ import org.slf4j.Logger;
 
 /**
  * A session of an {@link ExchangeBackend}. It sends one {@link Exchange} (a batch of operations that also renews the
- * session) at a time, and repeats it until there is a reply.
+ * session) at a time, and repeats it until there is a reply. The store recognizes a repetition by its number, and
+ * applies the writes only once. A <i>postponed</i> reply means that the store has only renewed the session, so the
+ * exchange is repeated as well. The store serves all reads at its newest revision, so this class ignores the
+ * {@link Read} mode.
  *
  * <p>Any thread may call the public methods. The event loop changes all state; others read the volatile deadline. Only
  * the I/O thread waits for the store.
@@ -70,8 +73,15 @@ final class ExchangeSession implements Session {
     private final Backlog backlog = new Backlog();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
+    /** The time before which the store cannot expire the session. It counts from the sending of the last renewal. */
     private volatile long provenUntilNanos;
+
+    /**
+     * Whether the next exchange asks the store for its periodic work, such as ending silent sessions. The reply to that
+     * exchange schedules the next one, which also keeps an idle session alive.
+     */
     private boolean isMaintenanceDue = true;
+
     private boolean isExchanging;
 
     /** Whether a change notification or a renewal needs an exchange, even if no operation waits. */
@@ -104,6 +114,7 @@ final class ExchangeSession implements Session {
 
     /** Begins to renew the session. Returns a future of its end. */
     CompletableFuture<Void> start(long openingSentNanos) {
+        // The opening counts as a renewal. The timer sends the first exchange if no operation has done so by then.
         renewed(openingSentNanos);
         eventLoop.schedule(
                 () -> {
@@ -397,6 +408,7 @@ final class ExchangeSession implements Session {
             log.warn("Session {} lost its connection, and keeps trying: {}", id, failure.toString());
             lifecycle.publish(SessionState.SUSPENDED);
         }
+        // The exchange stays in flight. sendNext only ends a closing session, which does not wait for a reconnection.
         retry(exchange, retryDelay);
         sendNext();
     }

@@ -70,7 +70,11 @@ final class ExchangeWatch implements Watch {
         call(() -> listener.onBatch(new WatchBatch(revision, true, false, changes)));
     }
 
-    /** Delivers the changes of a reply that lie in the range. Has no effect before the first batch. */
+    /**
+     * Delivers the changes of a reply that lie in the range. Has no effect before the first batch.
+     *
+     * @param gap whether the connection was lost before this reply. The listener then gets a batch even without changes
+     */
     void update(Exchange.Reply reply, boolean gap) {
         if (!isLoaded) {
             return;
@@ -87,6 +91,10 @@ final class ExchangeWatch implements Watch {
         }
     }
 
+    /**
+     * Records the present state of a key in {@code known}, and adds a change if it differs. A watch on a queue reports
+     * only that tickets (its children with generated names) join or leave, and ignores their values.
+     */
     private void compare(Key changed, Optional<Entry> now, List<WatchBatch.Change> changes) {
         Long before = now.isPresent() ? known.put(changed, now.get().modRevision()) : known.remove(changed);
         if (scope == Scope.QUEUE) {

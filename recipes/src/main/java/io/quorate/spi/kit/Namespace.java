@@ -28,6 +28,7 @@ record Namespace(Key root) {
 
     private Guard absolute(Guard guard) {
         Key key = absolute(guard.key());
+        // A commit has no AllOf guards, and HeldBy only requires that its key exists.
         return guard instanceof Guard.Unchanged unchanged
                 ? Guard.unchanged(key, unchanged.modRevision())
                 : Guard.exists(key);

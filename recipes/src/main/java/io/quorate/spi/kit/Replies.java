@@ -22,6 +22,9 @@ final class Replies {
 
     private Replies() {}
 
+    /**
+     * Returns the result of a commit, or throws its refusal. The index of a refusal is that of a guard or an operation.
+     */
     static CommitResult ofCommit(Commit commit, Exchange.Result result) {
         throwIfFailed(result);
         if (!(result instanceof Exchange.Result.Refused refused)) {
@@ -49,6 +52,11 @@ final class Replies {
         };
     }
 
+    /**
+     * Returns the new ticket (queue entry) of each queue. For each queue, the store sends the names of the tickets
+     * ahead, if requested, and then that of the new one. A refusal means that a session owns the queue or a key above
+     * it.
+     */
     static List<Ticket> ofEnqueue(List<Key> queues, SessionId owner, Exchange.Result result) {
         throwIfFailed(result);
         if (result instanceof Exchange.Result.Refused refused) {
@@ -81,6 +89,7 @@ final class Replies {
                 .toList();
         return new Listing(
                 parent,
+                // Whether the parent exists: the root always does, any other one if its entry was filtered out.
                 parent.isRoot() || children.size() < entries.size(),
                 children.stream().map(Entry::key).toList(),
                 content == Listing.Content.ENTRIES ? children : List.of());

@@ -24,9 +24,14 @@ import java.util.Set;
 /**
  * Checks and publishes an operator's change of a configuration.
  *
- * <p>An order has an {@code action}, a {@code name}, and the published revision as its {@code base}. A rollback and a
- * promotion name a {@code revision}. An edit has the fields {@code set:KEY}, {@code remove:KEY} and {@code later:KEY}.
- * Fields {@code instance:SESSION} or a {@code percent} make it a canary, and {@code steps} and {@code bake} a rollout.
+ * <p>An <i>order</i> is the JSON object that the page posts. It has an {@code action}, a {@code name}, and the
+ * published revision as its {@code base}. A rollback and a promotion name a {@code revision}. An edit has the fields
+ * {@code set:KEY}, {@code remove:KEY} and {@code later:KEY}, for a key that no running instance needs to know. Fields
+ * {@code instance:SESSION} or a {@code percent} make it a canary, which only some instances get. Fields {@code steps}
+ * and {@code bake} make it a rollout, which widens a canary and waits for the bake time at each step.
+ *
+ * <p>In a <i>check</i>, the application's running instances answer whether they accept the change, and name its
+ * <i>restart keys</i>, which only a restart applies. No answer may let an operator test a guess of a secret value.
  */
 final class ConfigEditor {
 
@@ -141,7 +146,10 @@ final class ConfigEditor {
                                 .isPresent());
     }
 
-    /** A rollout is refused for its restart keys, so it would begin only for the right guess. */
+    /**
+     * Refuses the rollout of an edit that sets a hidden value. A rollout with restart keys is refused, and a value
+     * equal to the secret has none. So the start of the rollout would confirm a guess.
+     */
     private void requireNoHiddenValue(Map<String, String> order, ConfigUpdate update) throws InterruptedException {
         if (isEdit(order) && setsHiddenValue(order, publisher(order).check(update))) {
             throw new IllegalArgumentException("the page rolls out only values that all instances let it show;"

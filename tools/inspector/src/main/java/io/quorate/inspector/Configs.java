@@ -62,6 +62,10 @@ final class Configs extends Section<Status> {
                 .isPresent();
     }
 
+    /**
+     * Returns false only if an instance runs the canary or the published revision, with no problem and no key that
+     * needs a restart. A <i>canary</i> is a revision for only some instances.
+     */
     private static boolean isBehind(Status status, Instance instance) {
         return !instance.runs(hasCanary(status, instance) ? instance.revision() : status.revision());
     }

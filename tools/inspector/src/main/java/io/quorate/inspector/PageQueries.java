@@ -51,6 +51,7 @@ final class PageQueries {
         });
         answer.put("matches", matches);
         answer.put("place", stateCache.placeName);
+        // An empty page may mean a mistyped namespace. The doubt says why the namespace looks wrong.
         if (search.isEmpty() && showsNoRecipe(matches)) {
             stateCache.place.known().flatMap(Place::doubt).ifPresent(doubt -> answer.put("doubt", doubt));
         }
@@ -70,7 +71,7 @@ final class PageQueries {
                 .allMatch(kind -> matches.getOrDefault(kind.name(), Map.of()).getOrDefault("found", 0) == 0);
     }
 
-    /** Counts all, those that a search finds, and those with a problem. */
+    /** Counts the rows of a section that the search finds, and the problems of the whole section. */
     private static <T> Map<String, Integer> count(Section<T> section, String search) {
         int found = 0;
         int problems = section.overallProblem().isPresent() ? 1 : 0;

@@ -22,7 +22,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Runs the rollouts that operators begin on the page, and keeps their progress and outcomes. Thread-safe. */
+/**
+ * Runs the rollouts that operators begin on the page, and keeps their progress and outcomes. Thread-safe.
+ *
+ * <p>A <i>rollout</i> gives a new revision of a configuration to more instances in each step, and publishes it after
+ * the last one. Until then the revision is a <i>canary</i>, which can be withdrawn. Cancelling a rollout's future
+ * withdraws it.
+ */
 final class Rollouts implements AutoCloseable {
 
     static final int MAX_ROLLOUTS = 16;

@@ -28,10 +28,12 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Answers the requests of the page. It knows nothing of the server that receives them.
+ * Answers the HTTP requests of the inspector's page. It knows nothing of the server that receives them.
  *
- * <p>A page of another site can make a browser send requests here, but it cannot set the host. Actions and values need
- * the token, which no response contains: any user of this machine can ask for the page.
+ * <p>A page of another site can make a browser send requests here, but it cannot set the {@code Host} header, which
+ * must name the loopback interface. Any user of this machine can ask for the page, so actions and the values of
+ * configurations need a random <i>token</i>. No response contains it: the operator gets it with the address at the
+ * start.
  */
 final class Site {
 

@@ -7,9 +7,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Decides which values of one revision may leave the inspector.
+ * Decides which values of one revision of a configuration may leave the inspector. It hides secrets, and values that
+ * look like credentials.
  *
- * @param plainKeys the keys that the running instances read as plain values
+ * @param plainKeys the keys that a running instance of the application reads as plain values, and none as a secret
  * @param otherwise the reason for hiding any other key
  */
 record ValueMask(Set<String> plainKeys, String otherwise) {
@@ -31,7 +32,7 @@ record ValueMask(Set<String> plainKeys, String otherwise) {
         return new ValueMask(Set.of(), reason);
     }
 
-    /** Returns the mask for the candidate of a check that has asked all instances. */
+    /** Returns the mask for a revision, given a check in which all instances were asked how they read its keys. */
     static ValueMask of(ConfigCheck check) {
         if (!check.silent().isEmpty()) {
             return hidingAll("an instance did not answer, and may read it as a secret");

@@ -20,7 +20,7 @@ public final class Sectors {
 
     private Sectors() {}
 
-    /** Begins the first sector of a file, with the format's number and version. */
+    /** Begins the first sector of a file: the magic number of its kind, the version, and four unused bytes. */
     public static ByteBuffer header(long magic, int version) {
         return ByteBuffer.allocate(SIZE).putLong(magic).putInt(version).putInt(0);
     }
@@ -73,11 +73,11 @@ public final class Sectors {
     }
 
     /**
-     * Counts the sectors that contain only zeros in a part of a file. It skips the first sector, which holds the
-     * record's prefix with this count.
+     * Counts the sectors in which a log record has only zeros. The writer stores this count at the beginning of the
+     * record, so the first sector is skipped. If recovery counts more, a sector was never written.
      *
-     * @param position the beginning of the part in the buffer
-     * @param offset the beginning of the part in the file
+     * @param position the beginning of the record in the buffer
+     * @param offset the beginning of the record in the file
      */
     public static int zeroSectors(ByteBuffer buffer, int position, long offset, int length) {
         int count = 0;

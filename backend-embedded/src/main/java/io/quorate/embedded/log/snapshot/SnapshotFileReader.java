@@ -17,6 +17,10 @@ import java.util.Arrays;
  * the content only after reading to its end.
  *
  * <p>Any thread may use a reader, but only one at a time.
+ *
+ * <p>The file has a header sector, blocks, and a trailer. A block has its length and its checksum, four bytes each, and
+ * then its data. The trailer begins like a block with the length {@code END}. The length of the content and a SHA-256
+ * digest of the header and the content follow.
  */
 public final class SnapshotFileReader extends InputStream {
     private final String name;
@@ -27,9 +31,16 @@ public final class SnapshotFileReader extends InputStream {
     private final ByteBuffer block =
             ByteBuffer.allocate(SnapshotFormat.MAX_BLOCK).limit(0);
     private long offset = Sectors.SIZE;
+
+    /** How many blocks precede {@code offset}, the position in the file. */
     private long blocks;
+
+    /** How many bytes of content those blocks have. */
     private long content;
+
+    /** Whether {@link #seek} has left blocks out of the digest. */
     private boolean skipped;
+
     private boolean complete;
 
     private SnapshotFileReader(String name, DiskFile file, SnapshotFormat.Header header, ByteBuffer sector) {

@@ -18,14 +18,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class SnapshotStore {
     private final Disk disk;
+
+    /** How many snapshots normally remain after a purge. */
     private final int keep;
+
     private final List<SnapshotInfo> kept;
     /** Threads that verify snapshots add to this set, too. */
     private final Set<SnapshotInfo> verified = ConcurrentHashMap.newKeySet();
     /** Snapshots that could not be read. The same threads add to this set. */
     private final Set<SnapshotInfo> damaged = ConcurrentHashMap.newKeySet();
 
+    /** The index of the snapshot whose file size {@code measuredBytes} caches. */
     private long measuredIndex;
+
     private long measuredBytes;
 
     /** Creates a store with the found snapshots, oldest first. Recovery has verified the newest one. */
@@ -101,6 +106,7 @@ public final class SnapshotStore {
     /**
      * Sets damaged snapshots aside, and deletes those that are older than the required number of verified ones.
      *
+     * @param incarnation the number of the member's disk, for the names of the files that are set aside
      * @param required the number of verified snapshots that remain
      * @param neededFrom the snapshots from this index on remain, too
      * @return the last index that the log no longer needs, or 0. Recovery may need the oldest snapshot and the log

@@ -20,8 +20,14 @@ import org.slf4j.Logger;
 
 /**
  * Checks which process answers at the address of a member, by a <i>probe</i>: a handshake that opens no lasting
- * connection. It confirms a caller's certificate, an address before the ensemble records it, and the recorded
- * addresses. Thread-safe. The checks block for a few seconds at most.
+ * connection. It confirms a caller's certificate, lets a recovered observer connect, checks an address before the
+ * ensemble records it in its log, and checks the recorded addresses. Thread-safe. The checks block for a few seconds at
+ * most.
+ *
+ * <p>The {@link AddressBook}, {@code settings.members()}, has three views. {@code latest()} is the last member list in
+ * the log, where an empty address means that the configured one applies. {@code all()} has the present address of each
+ * member that may connect: the recorded one, or else the configured one. {@code candidates(id)} has that address,
+ * followed by the configured one if it differs.
  */
 final class AddressChecks {
 
@@ -39,6 +45,7 @@ final class AddressChecks {
 
     private final TcpSettings settings;
     private final TcpNetwork network;
+    /** The key that each member showed at its own address. A caller with this key needs no further probe. */
     private final Map<Integer, PublicKey> confirmedKeys = new ConcurrentHashMap<>();
     private final Map<Integer, Checked> checked = new ConcurrentSkipListMap<>();
 
@@ -77,8 +84,14 @@ final class AddressChecks {
     // ---- a recovered observer
 
     /**
-     * Lets a process beyond the voters connect if no voter has data. An operator may have recovered its directory, and
-     * then only its log says that it is a member.
+     * Lets an <i>invited</i> process connect if it is the only source of the cluster's data. An invited process is one
+     * that the configured address pattern allows to become an observer. Normally it may connect only once the log names
+     * it.
+     *
+     * <p>After the loss of all voters, an operator may recover the cluster from an observer's directory. The voters
+     * then start empty, and only the observer's own log names it, so they refuse it. The observer reacts with a notice
+     * that it has data, which leads to this call. A voter that has no data and is not founding a new cluster reports
+     * {@code UNKNOWN}. If all voters do, {@code admit} adds the sender to the members that may connect.
      */
     void admitIfOnlySource(int sender) {
         AddressBook members = settings.members();
@@ -103,7 +116,7 @@ final class AddressChecks {
 
     /**
      * Returns why the ensemble must not record an address and an identity for a member. Any address suits a stopped
-     * member.
+     * member. The identity is the name that the member's certificate must have, or empty for the present one.
      */
     Optional<String> checkAddress(int member, PeerAddress address, String identity) {
         String wanted = address + (identity.isEmpty() ? "" : " with the identity " + identity);
@@ -115,7 +128,8 @@ final class AddressChecks {
                 return Optional.of("member " + e.member() + " answers at " + address + ", and not member " + member
                         + ": correct the address");
             }
-            // A member that is not added yet may not know this one.
+            // The right member answered. A disagreement on who the members are is no mistake: a member that is not
+            // added yet may not know this one.
             return e.isAboutTheList()
                     ? Optional.empty()
                     : Optional.of("member " + member + " cannot be used at " + wanted + ": " + e.getMessage());
@@ -127,6 +141,7 @@ final class AddressChecks {
         }
     }
 
+    /** Returns whether a member that did not answer at {@code tried} answers elsewhere, or stays connected. */
     private boolean runs(int member, PeerAddress tried) {
         if (member == settings.member()) {
             return true;
@@ -146,6 +161,7 @@ final class AddressChecks {
 
     private Optional<String> failureAt(int member, PeerAddress address) {
         try {
+            // The empty identity stands for the member's present one.
             network.dialer.probe(member, address, "");
             return Optional.empty();
         } catch (IOException e) {

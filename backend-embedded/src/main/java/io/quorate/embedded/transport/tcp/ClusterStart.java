@@ -30,6 +30,7 @@ final class ClusterStart {
     private final TcpSettings settings;
     private final TcpNetwork network;
     private final boolean mayBegin;
+    /** The members for which the wait was already logged. */
     private final Set<Integer> mentioned = new TreeSet<>();
     private long listensUntil;
     private boolean extended;
@@ -43,7 +44,7 @@ final class ClusterStart {
         this.listensUntil = settings.now() + LISTEN_NANOS;
     }
 
-    /** Returns this member's answer to others. */
+    /** Returns this member's answer to others: NEW if it is ready to begin a cluster, and UNKNOWN until then. */
     BootstrapStatus bootstrapStatus() {
         return mayBegin && listened && network.notices.anySender().isEmpty()
                 ? BootstrapStatus.NEW
@@ -60,7 +61,10 @@ final class ClusterStart {
                         + " first");
     }
 
-    /** Asks all other members until all are new or one is established, or the port is closed. */
+    /**
+     * Asks all other members until all are NEW or one is ESTABLISHED (has data), and passes that status to
+     * {@code answer}. Returns without an answer if the network is closed first.
+     */
     void decide(Consumer<BootstrapStatus> answer) {
         boolean warned = false;
         while (!network.isClosed()) {

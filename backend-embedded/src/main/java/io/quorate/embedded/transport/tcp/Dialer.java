@@ -29,8 +29,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Connects a member to the others. Its handshakes have a separate limit, which incoming connections cannot exhaust.
- * Thread-safe. The methods block.
+ * Opens the outgoing connections of a member: the lasting ones to other members, and short ones for a <i>probe</i> (a
+ * handshake that asks whether a member has data), a notice that the cluster exists, or an operator's command. Its
+ * handshakes have a separate limit, which incoming connections cannot exhaust. Thread-safe. The methods block.
+ *
+ * <p>{@code settings.silence()} is the time after which a silent connection counts as dead. The argument {@code false}
+ * of {@code secure} makes this end the TLS client.
  */
 final class Dialer {
 
@@ -59,6 +63,7 @@ final class Dialer {
 
     private final TcpSettings settings;
     private final Handshake handshake;
+    /** The last failure for each member, which alerts show, and the kinds of failures that were already logged. */
     private final ConnectionFailures reasons;
     private final Consumer<InetAddress> onResolved;
     final PendingHandshakes pending;
@@ -85,6 +90,7 @@ final class Dialer {
             Outcome outcome = attempt(owner, member, route);
             if (outcome == Outcome.CONNECTED) {
                 long since = settings.now();
+                // Block until this connection has ended.
                 if (!owner.awaitMissing(member, 0)) {
                     return;
                 }
@@ -119,6 +125,7 @@ final class Dialer {
             if (e instanceof ConnectException) {
                 return Outcome.PORT_CLOSED;
             } else if (e instanceof RefusedException refused && refused.isAboutTheList()) {
+                // The two ends disagree on who the members are.
                 giveNotice(member, address);
             }
         } catch (RuntimeException | Error e) {
@@ -150,6 +157,7 @@ final class Dialer {
             // The authentication succeeded, so the configuration is right. One end is just not ready yet.
             reasons.isCleared(member);
         } else if (refusal == Refusal.UNKNOWN_MEMBER && settings.members().isInvited(settings.member())) {
+            // This process may add itself as an observer, and the other member has not learned of that yet.
             reasons.isAway(member, address + ": it does not know this observer yet");
         } else if (refusal != null || e instanceof FrameException || e instanceof SSLException) {
             String why = reason(e);
@@ -238,7 +246,7 @@ final class Dialer {
         return visit(member, address, Handshake.Purpose.PROBE, identity);
     }
 
-    /** Opens a connection that ends with its handshake. */
+    /** Opens a connection that ends with its handshake. An empty {@code identity} stands for the present one. */
     private Answer visit(int member, PeerAddress address, Handshake.Purpose purpose, String identity)
             throws IOException {
         Socket socket = connect(address);

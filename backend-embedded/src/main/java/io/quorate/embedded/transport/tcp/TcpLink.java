@@ -37,20 +37,21 @@ final class TcpLink {
     final LinkWriter writer;
     private final long since;
     private final IncomingBudget budget;
-    // Guarded by this object: the bytes that wait for the member, and whether reports have stopped.
+    // Guarded by this object: the bytes that wait for the member, and whether calls to the transport have stopped.
     private long incomingWeight;
     private boolean ended;
 
     /** Whether this end has closed the connection. Then the member ignores its messages. */
     volatile boolean closedHere;
 
-    /** The last report of the other end; empty before the first. */
+    /** The last status that the other end has sent for monitoring; empty before the first. */
     volatile String report = "";
 
     // Confined to the reading thread.
     private boolean promisedHelp;
 
-    // Confined to the thread that calls closeIfSilent.
+    // Confined to the thread that calls closeIfSilent: the number of the read that was blocked at its last call (0 if
+    // none), and for how long that same read has been blocked.
     private long waitingRead;
     private long silentNanos;
 
@@ -261,7 +262,7 @@ final class TcpLink {
         }
     }
 
-    /** Stops all reports to the transport, and returns whether they were still enabled. */
+    /** Stops passing messages and the end to the transport. Returns whether this call was the first to do so. */
     synchronized boolean silence() {
         boolean first = !ended;
         ended = true;

@@ -28,9 +28,10 @@ import org.slf4j.Logger;
  * A member's TCP connections to the others, for one run of the member.
  *
  * <p>The member with the larger id connects to the other one, so there is one connection between two members. The
- * member's thread calls the methods of {@link Transport}, which return at once. The port also calls two of them from
- * its own threads: {@link #shutdown} when it closes, and {@link #reconnect} after the shutdown. Other threads add
- * connections. The monitor guards {@code byMember}, {@code lastId}, {@code opened} and {@code shut}.
+ * member's thread calls the methods of {@link Transport}, which return at once. The {@link TcpNetwork}, which owns the
+ * listening port, also calls two of them from its own threads: {@link #shutdown} when it closes, and {@link #reconnect}
+ * after the shutdown. Other threads add connections. The monitor guards {@code byMember}, {@code lastId},
+ * {@code opened} and {@code shut}.
  */
 final class TcpTransport implements Transport {
 
@@ -42,6 +43,7 @@ final class TcpTransport implements Transport {
     private final TcpNetwork network;
     final IncomingBudget incoming;
     private final ConcurrentLinkedQueue<Waiting> arrivals = new ConcurrentLinkedQueue<>();
+    /** The connections on which the member may send. One stays until the member closes it or has polled its end. */
     private final Map<Long, TcpLink> byId = new ConcurrentHashMap<>();
 
     // Only the member's thread uses these: whether it will call flush, and the connections on which it has sent since.
@@ -51,7 +53,7 @@ final class TcpTransport implements Transport {
     /** The connection of the last request. A client waits at its other end, so the member writes to it first. */
     private @Nullable TcpLink asking;
 
-    /** The connections that the member knows as open. */
+    /** The present connection to each member. One leaves as soon as it ends. */
     private final Map<Integer, TcpLink> byMember = new HashMap<>();
     /** The members to which a thread connects. */
     final Set<Integer> dialled = ConcurrentHashMap.newKeySet();
@@ -112,6 +114,7 @@ final class TcpTransport implements Transport {
         }
     }
 
+    /** Sends this member's status, for monitoring, to all connected members. */
     void report(PeerMessage.Report report) {
         byId.values().forEach(link -> send(link.id, report));
     }
@@ -245,6 +248,7 @@ final class TcpTransport implements Transport {
 
     // ---- called by threads that connect
 
+    /** Returns the last status that each connected member has sent. */
     synchronized Map<Integer, String> reports() {
         return byMember.values().stream().collect(Collectors.toMap(TcpLink::member, link -> link.report));
     }
@@ -265,6 +269,7 @@ final class TcpTransport implements Transport {
         if (!opened || shut) {
             return Refusal.NOT_READY;
         }
+        // An incarnation identifies one run of a process. A later run has a larger one.
         TcpLink present = byMember.get(peer.sender());
         if (present == null) {
             return null;

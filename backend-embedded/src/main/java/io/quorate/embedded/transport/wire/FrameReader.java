@@ -11,6 +11,10 @@ import java.util.zip.CRC32C;
 /**
  * Reads frames from a connection, and trusts no input. It checks the length before it allocates memory, the checksum
  * before it reads the fields, and the sender before it returns the frame. It reads ahead. Not thread-safe.
+ *
+ * <p>A frame has a prefix with the length and the checksum of the rest. Then come the version, the sender's identity
+ * (cluster, member, run of its process, connection), the epoch, the number of frames that the sender has read, the
+ * type, and the body. After the handshake, frames omit the identity. {@link FrameFormat} has the offsets.
  */
 final class FrameReader {
 

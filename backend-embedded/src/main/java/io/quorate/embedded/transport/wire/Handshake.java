@@ -49,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  * <p>All frames have the {@link FrameFormat}, with at most {@link FrameFormat#HANDSHAKE_BYTES} until both ends are
  * authenticated. The methods block, and the caller limits the time. An instance keeps no state of a connection, so
  * threads may share it.
+ *
+ * <p>An <i>incarnation</i> identifies one run of a process. A generation is 0 until an operator recovers the cluster
+ * from a lost quorum. A list hash of 0 agrees with any other: a member sends it once the log has changed the members.
  */
 public final class Handshake {
 
@@ -193,6 +196,7 @@ public final class Handshake {
      */
     public Established dial(InputStream in, OutputStream out, int target, Purpose purpose, IntPredicate certified)
             throws IOException {
+        // The dialer chooses the number of the connection, which must be positive.
         LinkIdentity mine = mine(1 + (random.nextLong() >>> 2));
         FrameWriter writer = new FrameWriter(out, mine);
         byte[] hello = hello(target, purpose);
@@ -274,6 +278,7 @@ public final class Handshake {
             if (format < self.oldestFormat()) {
                 throw refused(Refusal.FORMAT, peer);
             }
+            // If that generation is later, this member is outdated from now on, and joins no other member.
             self.generation().learn(standing.generation());
             return new Welcome(standing.value(), format);
         } catch (MalformedDataException e) {
@@ -366,6 +371,7 @@ public final class Handshake {
             return peer.sender() < 1 || peer.sender() > ZabConfig.MAX_MEMBERS ? Refusal.UNKNOWN_MEMBER : null;
         }
         boolean isTwin = peer.sender() == self.id() && hello.purpose() == Purpose.JOIN;
+        // An invited process is no member yet, but the configuration lets it ask to become an observer.
         boolean mayAsk = hello.purpose() == Purpose.CHANGE && self.members().isInvited(peer.sender());
         if (isTwin || !(mayAsk || self.members().knows(peer.sender()))) {
             return Refusal.UNKNOWN_MEMBER;
@@ -402,6 +408,7 @@ public final class Handshake {
 
     // ---- both sides
 
+    /** Writes the position of a purpose or a standing in its list, and this member's generation unless it is 0. */
     private void mark(BinaryOutput output, int position) {
         long generation = self.generation().current();
         output.octet(generation == 0 ? position : position | WITH_GENERATION);

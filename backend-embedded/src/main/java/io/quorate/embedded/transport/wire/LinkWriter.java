@@ -19,6 +19,10 @@ import org.slf4j.Logger;
  * takes longer than writing a short message. Therefore the sending thread {@linkplain #flush writes} a short message
  * itself if this cannot block. Only one thread writes at a time, from the head of the queue, so the order is preserved.
  * Thread-safe, but only one thread may send. The monitor guards the mutable fields, and is never held while writing.
+ *
+ * <p>The <i>weight</i> of a message is its approximate heap size. Each frame reports how many frames its sender has
+ * read. This end therefore knows how many of its bytes may still be in the socket's send buffer, and whether a write
+ * could block.
  */
 public final class LinkWriter {
 
@@ -64,6 +68,7 @@ public final class LinkWriter {
     // While the queue exceeds maxBytes: the count of written frames, and since when it has not changed.
     private long framesWhenOver;
     private long overSince;
+    /** Whether the connection is closed or aborted, so that the queue accepts no more messages. */
     private boolean draining;
     private long drainingSince;
 

@@ -115,6 +115,7 @@ final class PeerMessageCodec {
         return ROOM;
     }
 
+    /** Writes any message that is not for the leader, and returns its type. */
     private static int writeReply(BinaryOutput output, PeerMessage message) {
         if (message instanceof PeerMessage.ReadAt at) {
             output.number(at.id());
@@ -165,6 +166,7 @@ final class PeerMessageCodec {
             output.number(end.bytes());
             return SNAPSHOT_END;
         }
+        // These two have no body. A new message needs its own branch above, or it is sent as STORAGE_FULL.
         return message instanceof PeerMessage.StandAside ? STAND_ASIDE : STORAGE_FULL;
     }
 

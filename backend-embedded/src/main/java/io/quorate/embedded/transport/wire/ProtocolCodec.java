@@ -166,6 +166,7 @@ final class ProtocolCodec {
     // ---- reading
 
     static Message read(int type, long epoch, BinaryInput input) {
+        // The types from REPLACED on have no epoch. A new type that has one needs a change here.
         boolean belongsToEpoch = type != PeerMessageCodec.NOTIFICATION && type != FOLLOWER_INFO && type < REPLACED;
         if (epoch != 0 && !belongsToEpoch) {
             throw new MalformedDataException("a message of type " + type + " must not have epoch " + epoch);
@@ -269,6 +270,8 @@ final class ProtocolCodec {
             weight += PeerMessage.OVERHEAD_BYTES + record.payload().length;
             boolean last = i + 1 == all.size();
             if (last || weight >= bytes) {
+                // Only the last part carries the commit index, which may name any of the records, and the heartbeat
+                // round to answer. 0 stands for none.
                 parts.add(new Message.Propose(
                         proposal.epoch(),
                         List.copyOf(part),

@@ -122,6 +122,7 @@ public final class AnswerCodec {
         }
         Result result = readResult(input, type);
         if (result instanceof Result.Created created && created.paths().equals(owned)) {
+            // Each transaction has exactly one form, and the encoder would have written CREATED_AS_CHANGED.
             throw new MalformedDataException("a result repeats its changes");
         }
         return result;

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes requests as members send them to their leader. Each request has exactly one form: a type code, and then its
  * fields. The codes are part of the wire format. A bound on a string of n characters is 3n bytes of UTF-8. Stateless.
+ *
+ * <p>A commit of an embedded session consists of guards ({@code GUARD_*}) and operations ({@code OP_*}). A batch of a
+ * ZooKeeper client consists of tree operations ({@code TREE_*}). Each group numbers its codes separately.
  */
 public final class RequestCodec {
 

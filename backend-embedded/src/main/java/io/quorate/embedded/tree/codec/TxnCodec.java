@@ -32,7 +32,8 @@ public final class TxnCodec {
     private static final int UPDATED = 1;
     private static final int DELETED = 2;
     private static final int PERMITTED = 3;
-    // The type byte of a created node also holds two flags, and the node's kind in bits 4 and 5.
+    // The type byte of a created node also holds two flags, and the node's kind in bits 4 and 5. SEQUENTIAL means that
+    // the node advances its parent's sequence counter, and RESTRICTED that an access list follows.
     private static final int SEQUENTIAL = 8;
     private static final int KIND_SHIFT = 4;
     private static final int RESTRICTED = 64;

@@ -28,7 +28,10 @@ public sealed interface Result {
     /** The queue does not contain the ticket. {@code existed} says whether this request removed it. */
     record Dequeued(boolean existed) implements Result {}
 
-    /** The reason why the state did not allow a request. The numbers are part of the stored formats. */
+    /**
+     * The reason why the state did not allow a request. The numbers are part of the stored formats. The decoder looks a
+     * constant up by its position, so each number must equal the ordinal.
+     */
     enum Reason {
         /** A guard did not hold. The position counts guards. */
         GUARD_FAILED(0),

@@ -46,6 +46,8 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions
         PendingNode node = draft.pending.node(path);
         if (op instanceof TreeOp.Update update) {
             Result failure = check(position, node, AccessList.WRITE, node, update.version());
+            // If this update states the expected revisions, extractFrom keeps them for the later checks, and returns
+            // the update with an empty value.
             NodeChange.Updated change = new NodeChange.Updated(path, NodeChange.dataOf(update.value()));
             return failure != null ? failure : draft.update(position, revisions.extractFrom(change), Op.ANY_REVISION);
         } else if (op instanceof TreeOp.Delete delete) {
@@ -72,6 +74,7 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions
         if (bytes > TreeOp.MAX_PATH_BYTES || !Paths.isWalkable(path)) {
             return new Result.LimitExceeded(LimitKind.KEY_BYTES, position, TreeOp.MAX_PATH_BYTES, bytes);
         }
+        // Every creation advances the parent's sequence counter, so the flag is true even for a plain name.
         NodeChange.Created created = new NodeChange.Created(
                 path,
                 NodeChange.dataOf(create.value()),
@@ -79,6 +82,7 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions
                 create.ttlMillis(),
                 true,
                 create.access());
+        // With null, the draft creates no missing parents.
         return draft.create(position, created, null);
     }
 

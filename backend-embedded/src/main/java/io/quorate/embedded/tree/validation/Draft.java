@@ -39,7 +39,9 @@ final class Draft {
     final Growth growth = new Growth();
     private final long nodesBefore;
     private final long bytesBefore;
+    /** The longest allowed value. The validator raises it for a ZooKeeper client's batch. */
     int maxDataBytes;
+    // This draft's change to the session's ephemeral nodes and their path bytes. Pending.add updates the session later.
     private int ephemeralDelta;
     private long ephemeralByteDelta;
 

@@ -39,6 +39,7 @@ final class Overrun {
     /** The sizes of the counted containers by path. The leader deletes them, so no client frees their bytes. */
     private final Map<String, Integer> containers = new HashMap<>();
 
+    /** The bytes that were admitted beyond the limit, and not freed yet. */
     private long usedBytes;
 
     /** Returns whether a session may try a refused request again with a higher limit. */
@@ -69,6 +70,7 @@ final class Overrun {
         return true;
     }
 
+    /** Returns whether a change creates a node that Quorate's {@code zookeeper://} client needs before it can write. */
     private static boolean createsAdapterNode(NodeChange change) {
         return change instanceof NodeChange.Created && AdapterNodes.contains(change.path());
     }
@@ -88,6 +90,7 @@ final class Overrun {
             Integer size = change instanceof NodeChange.Deleted ? containers.remove(change.path()) : null;
             containerBytes += size == null ? 0 : size;
         }
+        // These clients are credited with all that they free. Other transactions only count by the containers above.
         usedBytes -= isOfTheseClients ? Math.max(0, -draft.addedBytes()) : containerBytes;
         if (usedBytes <= 0 || Growth.hasRoomForData(draft.pending, limits)) {
             usedBytes = 0;

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Pending {
 
+    /** A proposed transaction, with the nodes and sessions whose shadows it has set. */
     record Proposal(long index, List<Draft.Shadowed> nodes, List<PendingSession> sessions) {}
 
     private final StateMachine state;
@@ -91,6 +92,7 @@ final class Pending {
         proposals.addLast(proposal);
     }
 
+    /** Makes a session a shadow, and notes in its {@code index} the last proposal that changed it. */
     private void change(PendingSession session, Proposal by) {
         if (session.index != by.index()) {
             session.index = by.index();
@@ -133,6 +135,7 @@ final class Pending {
             return;
         }
         nodes.remove(path);
+        // The owner's "created" lists only ephemeral nodes that are not applied yet, and this one now is.
         if (shadow.exists && shadow.kind == NodeKind.EPHEMERAL) {
             PendingSession owner = sessions.get(shadow.owner);
             if (owner != null) {

@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  * was made for. Drop the validator, and with it all memory of proposals, when the leadership ends or a proposal fails.
  *
  * <p>Use it on the thread of the state machine, which it reads and never changes.
+ *
+ * <p>The verdict is a {@link Txn} to propose, or an answer without one. An answer names the index that must be applied
+ * before the leader sends it, or 0. The members' own clients send numbered operations; ZooKeeper (<i>port</i>) clients
+ * send unnumbered batches. <i>Reaping</i> removes empty containers and expired nodes.
  */
 public final class Validator {
 
@@ -52,6 +56,7 @@ public final class Validator {
     private TreeLimits portLimits;
     // ZooKeeper (port) clients get lower limits, so that room remains for the members' own clients.
     private final Reserve reserve = new Reserve();
+    // Each lets one kind of client exceed a full state by the few bytes that it needs to remove data.
     private final Overrun overrun = new Overrun();
     private final Overrun portOverrun = new Overrun();
     private long roomBytes = Long.MAX_VALUE;
@@ -68,6 +73,7 @@ public final class Validator {
 
     private long unusedBeforeMillis = Long.MIN_VALUE;
 
+    /** The index of the last proposal; at first, the applied index. */
     private long lastIndex;
 
     /** Creates a validator for a leadership that begins with the current state. */
@@ -229,6 +235,7 @@ public final class Validator {
             draft.undo();
             draft = new Draft(pending, limits.withAnyRoom(), index, session);
             Result again = draft(request, draft);
+            // Without the limit, the request may fail for a reason of its own. The client then gets that failure.
             if (again instanceof Result.Failed || (isSuccess(again) && overrun.admit(draft, limits))) {
                 result = again;
             }
@@ -365,6 +372,7 @@ public final class Validator {
             connections.put(session.id, claim.connection());
             return new ValidationResult.Answer(state.appliedIndex(), Result.Done.INSTANCE);
         }
+        // A new leader knows of no claim, so it accepts the first connection that it hears from.
         Long heard = connections.putIfAbsent(session.id, request.connection());
         if (heard != null && heard != request.connection()) {
             return refused(new Result.Moved());

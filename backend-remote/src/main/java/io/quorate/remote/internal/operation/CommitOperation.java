@@ -24,6 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns a {@link Commit} into one transaction of ZooKeeper. This takes one round trip, or more if revisions or missing
  * parents must be looked up. {@link SlottedWrite} sends it, and repeats it safely. Runs on the event loop.
+ *
+ * <p>ZooKeeper checks versions, not revisions, and a version starts again when a node is created again. Each creation
+ * therefore also writes (<i>bumps</i>) the key's <i>stripe</i>, a shared node that counts creations, and a commit
+ * checks the stripes of the keys whose revisions it expects. {@code context.stripes()} caches the versions that belong
+ * to a revision. The version -1 matches any.
+ *
+ * <p>The result completes only after the session's watches have delivered the changes of the written keys.
  */
 public final class CommitOperation extends SlottedWrite {
 
@@ -168,7 +175,8 @@ public final class CommitOperation extends SlottedWrite {
     @Override
     void refused(CommitPlan.Step step, Code code) {
         switch (step.purpose()) {
-            // An earlier write is sent again, or a key was created since the look-up. Neither fails the commit.
+            // AHEAD: an earlier write on the same key has not taken effect, and is sent again. STRIPE: a key of the
+            // stripe was created since the look-up. Neither fails the commit.
             case AHEAD -> send();
             case STRIPE -> {
                 context.stripes().forget(step.index());
@@ -180,6 +188,7 @@ public final class CommitOperation extends SlottedWrite {
         }
     }
 
+    /** Handles a refused write to one of the adapter's own nodes, which an operator may have deleted. */
     private void layoutRefused(Code code) {
         if (code == Code.NONODE) {
             restoreLayout();

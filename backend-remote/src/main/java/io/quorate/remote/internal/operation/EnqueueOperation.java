@@ -33,8 +33,8 @@ import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a ticket in each of several queues. One transaction creates the tickets, and one request that follows it lists
- * the queues, if the caller needs the tickets ahead. This takes one round trip.
+ * Takes a ticket, an ephemeral sequential child, in each of several queues. One transaction creates the tickets, and
+ * one request that follows it lists the queues, if the caller needs the tickets ahead. This takes one round trip.
  *
  * <p>If a queue is missing, its levels are created one by one as containers, followed by a second attempt, which takes
  * two round trips. ZooKeeper removes empty containers. Levels that exist already refuse to be created, which does no
@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the counter of a queue reaches its end, see {@link Tickets#LAST_SEQUENCE}, the queue is deleted as soon as it
  * is empty, and then counts from the start. Until then no client can join it, but those with a ticket are served.
+ *
+ * <p>{@link SlottedWrite} sends the transaction, and repeats it safely: each {@code send()} calls {@link #plan} again.
+ * Confined to the event loop.
  */
 public final class EnqueueOperation extends SlottedWrite {
 
@@ -83,9 +86,10 @@ public final class EnqueueOperation extends SlottedWrite {
     private final boolean listsAhead;
     private final OperationFuture<List<Ticket>> result;
 
-    /** The names of the tickets without the number that the server appends. */
+    /** The names of the tickets without the number that the server appends. It contains a unique id. */
     private String prefix;
 
+    // Rises with each listing, so that the reply to an earlier one is ignored.
     private int attempt;
     private boolean pausing;
 
@@ -255,6 +259,7 @@ public final class EnqueueOperation extends SlottedWrite {
         queues.forEach(queue -> queue.own = null);
         revision = 0;
         prefix = newPrefix();
+        // Later operations on these queues must wait until the next transaction is sent.
         decisive = false;
     }
 
@@ -359,7 +364,8 @@ public final class EnqueueOperation extends SlottedWrite {
     /** Keeps the reason of a refusal. It matters only if the queue is still missing afterwards. */
     private void containerCreated(Key queue, String level, Code code, List<OpResult> results) {
         Code outcome = Replies.outcome(code, results);
-        // The request creates the level at index 0, and counts that creation in a stripe at index 1.
+        // The request creates the level at index 0, and at index 1 writes its stripe, one of the adapter's shared nodes
+        // that count creations.
         boolean isOfStripe = Replies.firstFailure(results) == 1;
         if (isOfStripe && outcome == Code.NONODE) {
             parentFailure = missingLayout();

@@ -18,9 +18,11 @@ import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates the revisions that one commit expects into versions that ZooKeeper can check. A version starts again when
- * a node is created again, so the commit also checks each key's stripe, a shared node that counts creations. For each
- * attempt, call {@link #begin}, {@link #require}, {@link #known} and {@link #addChecks} in order, on the event loop.
+ * Translates the revisions that one commit expects into versions that ZooKeeper can check. A revision is a node's
+ * {@code mzxid}. An <i>observation</i>, cached in {@code context.stripes()}, has the versions of a key and of its
+ * stripe at one revision. A version starts again when a node is created again, so the commit also checks each key's
+ * stripe, a shared node that counts creations. For each attempt, call {@link #begin}, {@link #require}, {@link #known}
+ * and {@link #addChecks} in order, on the event loop.
  *
  * <p>Unknown revisions are looked up together with the stripes of their keys, in one atomic read. If a key has a later
  * revision, the expectation can never be met again. The commit is then sent with a check that fails, so that the server
@@ -39,8 +41,10 @@ final class ExpectedRevisions {
 
     private final SessionContext context;
     private final List<Expectation> required = new ArrayList<>();
+    /** The expectations that can never be met. They outlast an attempt, and get a version that no node has. */
     private final Set<Expectation> unsatisfiable = new HashSet<>();
     private Renewal.@Nullable Barrier barrier;
+    /** Whether the next look-up must follow a barrier. Its results are then <i>fresh</i>: the server cannot lag. */
     private boolean behindBarrier;
 
     ExpectedRevisions(SessionContext context) {
@@ -74,6 +78,7 @@ final class ExpectedRevisions {
 
     /**
      * Returns whether the key was observed at its revision, and at the same version of its stripe as the other keys.
+     * Adds that version to the map if the stripe is not in it yet.
      */
     private boolean agree(Expectation expectation, Map<Integer, Integer> stripeVersions) {
         IncarnationStripes.Observation seen = context.stripes().observation(expectation.path(), expectation.revision());

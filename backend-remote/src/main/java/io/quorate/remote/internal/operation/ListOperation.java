@@ -24,8 +24,12 @@ import org.apache.zookeeper.OpResult;
 /**
  * Lists the children of a key.
  *
- * <p>The names of tickets determine their order, so that listing the keys of a queue takes one round trip. Other
- * children are sorted by the zxid that created them, which takes a second one.
+ * <p>Tickets are the sequential nodes of a queue. Their names determine their order, so that listing the keys of a
+ * queue takes one round trip. Other children are sorted by the zxid that created them, which takes a second one.
+ *
+ * <p>{@link ReadOperation} calls {@link #request} for each attempt, on the event loop. Its {@code counts()} returns
+ * false after it has failed or repeated the read. The result completes only after the session's watches have delivered
+ * the changes of the listed nodes.
  */
 public final class ListOperation extends ReadOperation<Listing> {
 
@@ -117,6 +121,7 @@ public final class ListOperation extends ReadOperation<Listing> {
         for (int i = 0; i < chunk.size(); i++) {
             if (results.get(i) instanceof OpResult.GetDataResult found) {
                 String child = chunk.get(i);
+                // Caches the version, which saves a look-up if a commit expects this revision.
                 context.stripes()
                         .observed(
                                 child,

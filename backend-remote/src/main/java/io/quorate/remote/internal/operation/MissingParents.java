@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class MissingParents {
 
     private final SessionContext context;
+    // Whether a look-up was requested, and the ancestors that it has found; null until its reply.
     private boolean asked;
     private @Nullable Set<String> existing;
 

@@ -22,7 +22,9 @@ public abstract class ReadOperation<T> extends PendingOperation {
     final SessionContext context;
     final OperationFuture<T> result;
     private final Read mode;
+    /** The number of barriers that the session had sent when the read began. The read can share any later one. */
     private long mark;
+
     private Renewal.@Nullable Barrier barrier;
 
     ReadOperation(SessionContext context, Read mode) {

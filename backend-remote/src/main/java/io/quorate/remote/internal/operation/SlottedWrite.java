@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * <p>It first writes a slot, an ephemeral node of the session, and requires that node's version. A second attempt then
  * fails there. A request of the old connection that is still under way cannot interfere: ZooKeeper refuses it once the
  * session has moved to another server, and otherwise orders it before all requests of the new connection.
+ *
+ * <p>{@link #send} runs for each attempt: at first, after a reconnection, and whenever something that it waits for is
+ * ready. The dispatcher's <i>epoch</i> numbers the connections. The write is {@code decisive} while its transaction is
+ * sent and not refused. Later writes on the same keys may then follow it, with the check from {@link #happened}.
  */
 abstract class SlottedWrite extends PendingOperation {
 
@@ -40,7 +44,11 @@ abstract class SlottedWrite extends PendingOperation {
     private long sentEpoch;
     private int transmission;
 
-    /** The room that this write has reserved in {@link OwnedPaths}. */
+    /**
+     * The bytes that this write has reserved in {@link OwnedPaths}, which limits the total size of the paths of the
+     * session's ephemeral nodes. It knows only an upper bound, so a write that does not fit awaits one {@code recount}
+     * before it fails.
+     */
     private long reserved;
 
     private @Nullable PendingOperation recount;
@@ -164,7 +172,7 @@ abstract class SlottedWrite extends PendingOperation {
         sentEpoch = context.dispatcher().epoch();
         int current = ++transmission;
         context.requests().multi(this, plan.ops(), (code, results) -> {
-            // The slot shows the outcome of an earlier attempt.
+            // Ignore the reply to an earlier attempt: the slot shows its outcome.
             if (current == transmission) {
                 answered(plan, code, results);
             }
@@ -209,6 +217,7 @@ abstract class SlottedWrite extends PendingOperation {
         uncertain = false;
         Stat stat = ((OpResult.SetDataResult) results.get(plan.slotIndex())).getStat();
         released(stat.getVersion());
+        // A confirmed write also proves that the session is alive.
         context.renewal().proven(sentAt);
         succeeded(plan, results, stat.getMzxid());
     }

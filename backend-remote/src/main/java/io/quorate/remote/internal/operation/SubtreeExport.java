@@ -48,7 +48,9 @@ import org.jspecify.annotations.Nullable;
  * The second rule ends the export although clients keep creating nodes. Nodes that change again and again are part of
  * each request, so that neither rule has to wait for them.
  *
- * <p>Tickets count only in the walk. Confined to the event loop, except for the methods of {@link Export}.
+ * <p>Each call of {@link #next} yields a page. The pages of the walk have items. The last page has the
+ * <i>corrections</i>: the final state of each changed node, which is empty if the node was deleted. Changes of tickets,
+ * the nodes in a queue, are ignored. Confined to the event loop, except for the methods of {@link Export}.
  */
 final class SubtreeExport extends PendingOperation implements Export, ServerWatches.Target {
 
@@ -70,10 +72,12 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
 
     private CompletableFuture<Page> page = new CompletableFuture<>();
     private @Nullable QuorateException failure;
+    /** The access list of slot 0, the session's own node. An item omits this list, and also the open one. */
     private List<ACL> defaultAccess = List.of();
     private boolean isSubmitted;
     private boolean isWatching;
     private int largestValue;
+    /** The number of nodes that the walk has skipped because their names are not valid keys. */
     private long omitted;
 
     SubtreeExport(SessionContext context) {
@@ -104,6 +108,7 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
 
     @Override
     public void send() {
+        // A second call follows a reconnection or throttling, after which events may be missing.
         if (isWatching) {
             fail(new BackendUnavailableException(
                     "the connection was lost or throttled while all entries were read; try again", null));
@@ -115,7 +120,8 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
             return;
         }
         context.requests().accessList(this, root, (code, acl) -> {
-            // A backup needs the access list and the revision of slot 0. A mistyped path must not get nodes.
+            // The session has not created the adapter's nodes yet. A backup needs the access list and the revision of
+            // slot 0, so create them, unless the namespace is missing: it may be mistyped.
             if (code != Code.NONODE) {
                 context.restoreLayout(this);
             }
@@ -184,7 +190,8 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
     /**
      * Reads the changed nodes again, until all nodes are consistent.
      *
-     * @param isAtReply whether no event has arrived since the last reply. Otherwise a part of a commit may have
+     * @param isAtReply whether no event has arrived since the last reply. Otherwise only some of the events of a commit
+     *     may have arrived
      */
     private void correct(boolean isAtReply) {
         if (changed.isEmpty()) {

@@ -36,6 +36,7 @@ public final class Chunks {
         List<String> chunk = new ArrayList<>();
         int bytes = 0;
         for (String path : paths) {
+            // A character takes up to three bytes in UTF-8, and 16 bytes cover the other fields of a read.
             int size = (path.length() * 3 + 16) * (withChildren ? 2 : 1);
             if (!chunk.isEmpty() && (chunk.size() == count(largestValue) || bytes + size > goal)) {
                 chunks.add(chunk);

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Sends the open operations of a session in issue order, sends them again after a reconnection, and keeps operations on
  * one key in order. Confined to the event loop.
  *
+ * <p>An operation is <i>open</i> until its result is known. It is <i>decisive</i> once it has sent the request that
+ * decides it, so that later requests on the connection follow that one. The <i>epoch</i> numbers the connections.
+ *
  * <p><b>Order.</b> ZooKeeper executes the requests of one connection in order, so operations can be sent without
  * waiting for each other. A later operation could still overtake an earlier one on the same key in three cases:
  *
@@ -42,8 +45,8 @@ public final class Dispatcher {
     private final NavigableSet<PendingOperation> open = new TreeSet<>(ISSUE_ORDER);
 
     /**
-     * The open operations by the paths that they write. The paths are sorted, so that those of a subtree are
-     * neighbours.
+     * The open operations by the paths that they write, and by the {@linkplain #children pseudo path} of their parents.
+     * The paths are sorted, so that those of a subtree are neighbours.
      */
     private final TreeMultimap<String, PendingOperation> writers = byPath();
 

@@ -68,10 +68,12 @@ public final class Renewal {
     private Runnable whenDue = () -> {};
     private int inFlight;
     private boolean defersNodes;
+    // When the newest confirmed write was sent. The next renewal is due one interval later.
     private long lastProofSent;
     private long revision;
     private @Nullable Barrier newest;
     private volatile long provenUntil;
+    /** The number of writes so far, of which {@code newest} is the last on this connection. A mark is such a number. */
     private final AtomicLong sent = new AtomicLong();
 
     /** A write behind which reads are linearizable. */
@@ -297,8 +299,8 @@ public final class Renewal {
     }
 
     /**
-     * Creates the adapter's nodes and slot 0 again, ahead of the next request. The stripes may have been deleted too,
-     * so their known versions are dropped before slot 0 exists again.
+     * Creates the adapter's nodes and slot 0 again, ahead of the next request. The stripes, the shared nodes that count
+     * creations of keys, may have been deleted too, so their known versions are dropped before slot 0 exists again.
      */
     void restoreNodes(PendingOperation owner, Runnable then) {
         defersNodes = false;

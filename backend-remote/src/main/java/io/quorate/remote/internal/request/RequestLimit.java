@@ -52,7 +52,9 @@ public final class RequestLimit {
     /** The size under test; 0 if there is none. */
     private int suspect;
 
+    /** The number of connections in a row that broke at a probe of that size. */
     private int failures;
+
     private boolean probing;
     private int refused = Integer.MAX_VALUE;
     private long refusedAt;

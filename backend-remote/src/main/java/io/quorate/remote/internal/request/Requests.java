@@ -190,6 +190,8 @@ public final class Requests {
 
     private void deliver(PendingOperation op, long epoch, Code received, Consumer<Code> reply) {
         deliver(epoch, received, code -> {
+            // resendEpoch equals the epoch, the number of the connection, while resendLater() pauses. An operation that
+            // will start over then ignores the remaining replies to its last attempt.
             boolean isVoid = op.done || (op.startsOver() && op.resendEpoch == epoch);
             if (isVoid) {
                 return;

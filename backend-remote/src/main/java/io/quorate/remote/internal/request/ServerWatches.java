@@ -21,9 +21,12 @@ import org.slf4j.Logger;
 /**
  * Manages the watches of a session on the server, and ensures that no reply overtakes the batch of a watch.
  *
+ * <p>A <i>target</i> receives the events of a node, and delivers the changes to its listener in <i>batches</i>. It is
+ * <i>unsettled</i> while it owes a batch.
+ *
  * <p>There is at most one watch per node and mode, which all its targets share. After a reconnection, the targets set
  * all watches again. ZooKeeper's client sets the persistent ones again, too, but ignores it if a busy server refuses
- * that. To remove a watch, the registry removes all watches of this connection on the node, because the request that
+ * that. To remove a watch, this class removes all watches of this connection on the node, because the request that
  * names one watcher leaves it on the server.
  *
  * <p>Events go to the targets at the node and above it. A reply about a node waits while one of its targets has
@@ -79,7 +82,7 @@ public final class ServerWatches {
 
         private final Set<Target> targets = new LinkedHashSet<>();
 
-        /** The number of the connection on which each watch was set last. */
+        /** The number of the connection on which each watch was set last; -1 if the server refused it. */
         private final Map<AddWatchMode, Long> setEpochs = new EnumMap<>(AddWatchMode.class);
 
         /** Whether the server may have a watch for one event. */

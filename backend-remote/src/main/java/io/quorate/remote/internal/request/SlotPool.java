@@ -36,6 +36,7 @@ public final class SlotPool {
     private final Dispatcher dispatcher;
     private final Deque<Slot> free = new ArrayDeque<>();
     private final Set<PendingOperation> waiting = new LinkedHashSet<>();
+    /** The number of slots so far. They count from 1, because slot 0 belongs to {@link Renewal}. */
     private int made;
 
     public SlotPool(Layout layout, long session, AccessLists acl, Dispatcher dispatcher) {
@@ -45,7 +46,7 @@ public final class SlotPool {
         this.dispatcher = dispatcher;
     }
 
-    /** One slot. */
+    /** One slot, with its state before the commit in flight. Its first commit creates it and leaves version 1. */
     public final class Slot {
 
         private final String path;

@@ -16,6 +16,9 @@ import org.slf4j.Logger;
  * Deletes the node of a ticket, which is a session's place in a queue, and repeats that until it is confirmed or the
  * session has ended. It usually travels with the session's next write, see {@link Removals}. Confined to the event
  * loop.
+ *
+ * <p>The removal is {@code decisive} while its request is sent and not refused. Otherwise the dispatcher holds back
+ * later operations on the ticket.
  */
 public final class TicketRemoval extends PendingOperation {
 
@@ -95,6 +98,7 @@ public final class TicketRemoval extends PendingOperation {
                 return;
             }
             int failure = Replies.firstFailure(results);
+            // The deletion comes last. A failure before it means that an earlier operation has not taken effect.
             if (failure >= 0 && failure < results.size() - 1) {
                 decisive = false;
                 send();

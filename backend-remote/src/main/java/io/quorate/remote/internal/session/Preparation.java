@@ -21,7 +21,11 @@ import org.apache.zookeeper.OpResult;
  * and slot 0, the ephemeral node that the session writes to renew itself. Confined to the event loop.
  *
  * <p>One round trip reads the nodes and creates the slot. The first session of a namespace finds the nodes missing. It
- * creates them together with the slot, without waiting for the refusal of its first write.
+ * creates them together with the slot, without waiting for the refusal of its first write. With {@code deferSetup}, it
+ * leaves that to the first commit.
+ *
+ * <p>The layout ends with the <i>stripes</i>, the nodes that count creations of keys. The session caches their versions
+ * for its commits. A write that a quorum has answered is also the first proof that the session is alive.
  */
 final class Preparation extends PendingOperation {
 
@@ -36,9 +40,11 @@ final class Preparation extends PendingOperation {
     private final String chroot;
     private final Runnable whenReady;
     private final Consumer<QuorateException> whenFailed;
+    // Whether this attempt creates missing nodes. The reply to that then decides, and not the one to the slot alone.
     private boolean isCreating;
     private int conflicts;
     private int attempt;
+    // The likely reason for a timeout, for its message.
     private String obstacle = "they answer too slowly; check their disks and their load";
 
     /**

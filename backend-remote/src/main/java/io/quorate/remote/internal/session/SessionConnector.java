@@ -74,6 +74,7 @@ public final class SessionConnector {
     private @Nullable Preparation preparation;
     private volatile @Nullable ZooKeeperSession session;
     private boolean failed;
+    /** Whether an optional SASL login has failed, which may explain a later denial of access. */
     private boolean lacksLogin;
 
     /**

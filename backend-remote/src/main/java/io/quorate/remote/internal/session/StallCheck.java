@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Leaves a server that has stopped answering, while the session is still proven.
+ * Leaves a server that has stopped answering, while the session is still proven. A <i>renewal</i> is the session's
+ * periodic write. Once a quorum confirms it, it <i>proves</i> for almost half a session timeout that the session is
+ * alive. Leases hold only as long as that proof.
  *
  * <p>ZooKeeper's client waits for two thirds of the session timeout, which is longer than a proof lasts. It does not
  * notice at all that a follower has lost its leader. But a reconnection takes time, so it would cost the leases if all
@@ -32,7 +34,11 @@ final class StallCheck {
     private final Duration replyTimeout;
     private @Nullable Subscription timer;
     private @Nullable Subscription probe;
+
+    /** The session's count of replies when the present wait began. The server is silent while the count stays. */
     private long repliesSeen;
+
+    /** The earliest time of the next probe, in the ticker's nanoseconds. */
     private long nextProbeAt;
 
     StallCheck(SessionContext context, Connection connection, Duration sessionTimeout) {
@@ -90,6 +96,7 @@ final class StallCheck {
         return context.ticker().nanos() - (BURST - 1) * timeoutNanos;
     }
 
+    /** Called when the probe has succeeded. A changed epoch means that the connection has ended in the meantime. */
     private void leaveUnlessAnswered(long epoch, long replies) {
         if (probe != null
                 && context.dispatcher().epoch() == epoch

@@ -58,7 +58,8 @@ import org.slf4j.Logger;
 
 /**
  * A session on ZooKeeper. Checks the arguments of operations, passes the operations to the event loop, and follows the
- * connection.
+ * connection. The context's <i>dispatcher</i> sends the operations in order, and again after a reconnection. Its
+ * <i>renewal</i> writes periodically, which proves that the session is alive.
  *
  * <p>The event loop owns all state except the volatile fields. A separate thread closes the connection, because it has
  * to wait for a reply and for ZooKeeper's threads.
@@ -72,12 +73,17 @@ final class ZooKeeperSession implements Session {
     private final Capabilities capabilities;
     private final Connection connection;
     private final Duration closeTimeout;
+
+    /** Runs while there is no connection, and calls {@link #lost} if the session cannot continue. */
     private final LostSessionCheck lostCheck;
+
     private final StallCheck stallCheck;
     private final Runnable whenEnded;
     private final SessionArguments arguments;
     private final SessionLifecycle lifecycle;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    /** The thread that closes the connection; null until that begins. */
     private volatile @Nullable Thread closer;
 
     /** Whether the session closes as soon as no operation is in flight. Confined to the event loop. */
@@ -211,6 +217,7 @@ final class ZooKeeperSession implements Session {
     @Override
     public Watch watchAbsolute(Key key, WatchListener listener) {
         ServedWatch watch = ServedWatch.of(context.fromRoot(), key, Watch.Scope.ENTRY, listener);
+        // Replies about any key, not only this one, wait until this watch has delivered the events that have arrived.
         context.eventLoop().post(() -> context.watches().precedeAllReplies(watch));
         return open(watch);
     }
@@ -295,6 +302,7 @@ final class ZooKeeperSession implements Session {
         // The renewal must be the first request, so that no read on the new server returns an older state.
         context.renewal().reconnected();
         context.watches().reconnected();
+        // Drops the cached versions of nodes, because the ensemble may have been restored from a backup.
         context.stripes().forgetAll();
         lifecycle.publish(SessionState.CONNECTED);
         context.dispatcher().resendAll();

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Watches an entry or a subtree. After each event, a {@link SubtreeReader} reads a consistent state, and this class
- * delivers its differences from the state that the user's listener knows. Confined to the event loop.
+ * delivers its differences from the state that the user's listener knows, as one <i>batch</i>. From an event until its
+ * batch, the watch is <i>unsettled</i>: the session holds back replies about its nodes, so that no caller sees a change
+ * before the listener does. Confined to the event loop.
  */
 final class EntriesWatch extends ServedWatch implements SubtreeReader.Listener {
 
@@ -42,7 +44,10 @@ final class EntriesWatch extends ServedWatch implements SubtreeReader.Listener {
 
     private final SubtreeReader subtree;
     private final boolean deep;
+
+    /** The entries as the listener last received them, by path. */
     private final Map<String, Revisions> known = new HashMap<>();
+
     // The revision of the oldest event without a batch. The results of later commits wait for that batch.
     private long oldestDue = Long.MAX_VALUE;
     private long knownBytes;
@@ -55,7 +60,7 @@ final class EntriesWatch extends ServedWatch implements SubtreeReader.Listener {
 
     @Override
     void load() {
-        // Changes of any age may be missing after a gap, so no result may arrive before the batch that closes it.
+        // A reconnection may have lost events of any age, so the results of all commits wait for the next batch.
         oldestDue = 0;
         subtree.load();
     }

@@ -20,8 +20,8 @@ import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the tickets of a queue. Lists the queue once, and afterwards needs only the events, whose paths name the
- * tickets.
+ * Watches the tickets of a queue, which are ephemeral children of its node. Lists the queue once, and afterwards needs
+ * only the events, whose paths name the tickets.
  *
  * <p><b>One commit, one batch.</b> The end of a session removes all its tickets in one commit, which arrives as several
  * events of one zxid. Only a later event or reply shows that an event was the last one of its zxid, and a request for
@@ -31,19 +31,28 @@ import org.jspecify.annotations.Nullable;
  * the commit. A new ticket always arrives alone, because it is a commit of its own.
  *
  * <p>An operator can delete tickets of several owners with one commit. Its first events may then be delivered before
- * the others arrive. These have a revision that was delivered already, so the queue is listed again behind a barrier,
- * and the differences are delivered with the revision of the barrier.
+ * the others arrive. These have a revision that was delivered already, so the queue is listed again after a
+ * <i>barrier</i>: a write of this session, whose new revision the batch of the differences then gets.
+ *
+ * <p>From an event until its batch, the watch is <i>unsettled</i>: the session holds back replies about its nodes.
+ * Confined to the event loop.
  */
 final class QueueWatch extends ServedWatch {
 
     /** The event of one ticket. */
     private record TicketEvent(boolean joined, QueueEntry place, long zxid) {}
 
+    /** The tickets as the listener last received them, by name. */
     private final Map<String, QueueEntry> view = new HashMap<>();
+
     private final List<TicketEvent> pending = new ArrayList<>();
     private boolean reading;
     private boolean flushing;
+
+    /** Changes with each listing and at the end, which voids the reply to an earlier listing. */
     private int generation;
+
+    /** The largest zxid of all events so far. */
     private long announced;
 
     QueueWatch(SessionContext context, Key key, WatchListener listener) {
@@ -100,6 +109,7 @@ final class QueueWatch extends ServedWatch {
             read(context.renewal().barrier(context.renewal().mark()));
             return;
         }
+        // Groups the events by commit. Only the last group may still lack events.
         List<TicketEvent> last = new ArrayList<>();
         for (TicketEvent ticketEvent : new ArrayList<>(pending)) {
             if (!last.isEmpty() && last.get(0).zxid() != ticketEvent.zxid()) {
@@ -119,6 +129,7 @@ final class QueueWatch extends ServedWatch {
         settled();
     }
 
+    /** Returns whether a commit has removed a ticket whose owner still has another one, whose event may follow. */
     private boolean mayBeIncomplete(List<TicketEvent> commit) {
         for (TicketEvent ticketEvent : commit) {
             String owner = Tickets.owner(ticketEvent.place().name());

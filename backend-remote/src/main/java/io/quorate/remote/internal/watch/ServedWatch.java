@@ -19,8 +19,9 @@ import org.slf4j.Logger;
  * A user's watch. It is an operation that stays open until the user closes the watch. After each reconnection it loads
  * the whole state again, because ZooKeeper does not replay missed events. The next batch then reports a <i>gap</i>.
  *
- * <p>A subclass calls {@link #deliver} and then {@link #settled}, which releases the replies that wait for the batch.
- * Confined to the event loop, except for {@link #close}.
+ * <p>While the watch owes its listener a batch, it is <i>unsettled</i>: the session holds back replies about its nodes,
+ * so that no caller sees a change before the listener does. A subclass calls {@link #deliver} and then {@link
+ * #settled}, which releases these replies. Confined to the event loop, except for {@link #close}.
  */
 public abstract class ServedWatch extends PendingOperation implements ServerWatches.Target, Watch {
 
@@ -72,6 +73,7 @@ public abstract class ServedWatch extends PendingOperation implements ServerWatc
 
     @Override
     public final void send() {
+        // The dispatcher calls this after open(), after each reconnection, and when a busy server has refused it.
         gap = initialDelivered;
         context.watches().unsettled(this);
         context.watches().install(this);

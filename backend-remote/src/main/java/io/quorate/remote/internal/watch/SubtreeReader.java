@@ -88,16 +88,34 @@ public final class SubtreeReader {
     private final Listener listener;
     private final String root;
     private final boolean deep;
+
+    /** The nodes that were read since the last consistent state, by path; empty for those that do not exist. */
     private final Map<String, Optional<Entry>> fresh = new HashMap<>();
+
+    /** The paths that had an event since the last consistent state. */
     private final Set<String> announced = new LinkedHashSet<>();
+
+    /** The announced paths whose last event no request covers yet. */
     private final Set<String> stale = new HashSet<>();
+
+    /** The paths that are being read again in one atomic request; none if that takes several requests. */
     private Set<String> covered = Set.of();
+
+    /** A write of this session just before the last read, so that the state is at least as new as its revision. */
     private Renewal.@Nullable Barrier barrier;
+
+    /** Whether the next state comes from {@link #load}, and so contains all nodes. */
     private boolean whole;
+
     private boolean settling;
     private boolean zxidsMissing;
+
+    /** The number of requests without a reply. */
     private int outstanding;
+
+    /** Changes with each load and stop, which voids the replies to earlier requests. */
     private int generation;
+
     private int largestValue;
     private long revision;
 
@@ -127,7 +145,10 @@ public final class SubtreeReader {
         outstanding = 0;
     }
 
-    /** Handles an event about a node in scope. Returns whether the node has a key. */
+    /**
+     * Handles an event about a node in scope. Returns false for a node that is no entry, such as an internal one of the
+     * backend.
+     */
     public boolean announce(String path, long zxid) {
         if (context.paths().key(path).isEmpty()) {
             return false;
@@ -152,6 +173,7 @@ public final class SubtreeReader {
         return true;
     }
 
+    /** Once all replies have arrived, reads the stale nodes again, or else passes the state to the listener. */
     private void settle() {
         if (outstanding > 0 || owner.isDone() || !context.dispatcher().isConnected()) {
             return;
@@ -255,6 +277,7 @@ public final class SubtreeReader {
         }
     }
 
+    /** Records the data of a node. Returns false if the read has failed, which stops the reader. */
     private boolean node(String path, OpResult result) {
         Optional<Key> key = context.paths().key(path);
         if (result instanceof OpResult.GetDataResult found) {

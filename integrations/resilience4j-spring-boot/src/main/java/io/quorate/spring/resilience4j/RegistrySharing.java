@@ -14,7 +14,10 @@ import org.springframework.cloud.circuitbreaker.resilience4j.ReactiveResilience4
 import org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JCircuitBreakerFactory;
 import org.springframework.util.ClassUtils;
 
-/** Shares each registry before other beans receive it. */
+/**
+ * Shares each Resilience4j registry before other beans receive it. The breakers of a <i>shared</i> registry take turns
+ * with other instances in their trial calls, and obey an operator's override.
+ */
 final class RegistrySharing implements BeanPostProcessor {
 
     private static final Logger log = EscapingLogger.of(RegistrySharing.class);

@@ -56,7 +56,10 @@ public final class EveryFaultExtension implements TestTemplateInvocationContextP
         private final EveryFault settings;
         private final Optional<String> only;
         private final List<Recording> recordings = new ArrayList<>();
+
+        /** The faults that remain to be injected; null until all runs without faults have passed. */
         private @Nullable Iterator<StepFault> faults;
+
         private @Nullable Invocation previous;
 
         Plan(EveryFault settings, Optional<String> only) {
@@ -91,6 +94,7 @@ public final class EveryFaultExtension implements TestTemplateInvocationContextP
             return invoke(fault.name(), fault.recording().first(), fault);
         }
 
+        /** Creates the next run, in which the instance with the index {@code first} goes first. */
         private Optional<Invocation> invoke(String name, int first, @Nullable StepFault fault) {
             previous = new Invocation(name, new SweepRun(first, fault, Duration.ofMillis(settings.timeoutMillis())));
             return Optional.of(previous);

@@ -96,6 +96,7 @@ public final class Faults {
         return consequences;
     }
 
+    /** Injects a fault on PostgreSQL. {@code begin} starts the fault, and returns the action that heals it. */
     private Fault inject(String verb, StoreClient client, Function<StoreClient, Runnable> begin) {
         String description = verb + "(" + client + ")";
         history.add(description);
@@ -108,6 +109,7 @@ public final class Faults {
         return fault;
     }
 
+    /** Injects a fault into the ensemble, and waits until the clients have noticed it. */
     private Fault inject(String description, Runnable effect, Runnable undo) {
         history.add(description);
         effect.run();
@@ -128,6 +130,10 @@ public final class Faults {
         }
     }
 
+    /**
+     * Returns an action that runs a task on the ensemble's loop, which runs all members and sessions, and waits for it.
+     * With an empty task, the action only waits until the loop has had a turn.
+     */
     private Runnable onLoop(Runnable task) {
         return () -> environment().controls().onLoop(() -> {
             task.run();
@@ -178,6 +184,7 @@ public final class Faults {
         consequences().awaitRecovered();
     }
 
+    /** Kills the member first, because one that has halted must release its storage before it can start again. */
     private void startUnlessRunning(int member) {
         if (ensemble().isDown(member)) {
             ensemble().ensemble().kill(member);

@@ -41,6 +41,7 @@ final class LeakDetector {
     /** Returns the entries, watches and sessions that remain after the grace period, one line each. */
     List<String> inEnsemble() {
         return remaining(() -> {
+            // A client holds some resources for itself, such as caches. The test cannot close those.
             clients.forEach(client -> client.resources().release());
             return controls.onLoop(this::find);
         });
@@ -103,6 +104,7 @@ final class LeakDetector {
         Key namespace = found.options().namespace();
         int prefix = namespace.isRoot() ? 0 : namespace.toString().length();
         for (String entry : entries) {
+            // A client may declare that entries below a path of its namespace last as long as its session.
             if (!client.resources().keepsEntry(entry.substring(prefix))) {
                 leaks.add("entry " + entry + " of '" + owner
                         + "': close the lease, latch, election or other recipe that holds it");

@@ -58,6 +58,7 @@ record StepFault(Kind kind, Step step, Recording recording) {
         return recording.order().size() - 1 - recording.order().indexOf(step.instance());
     }
 
+    /** Returns whether this kind of fault is worth a run at this step. */
     private boolean fits() {
         return switch (kind) {
             case END_OF_SESSION -> true;
@@ -92,12 +93,16 @@ record StepFault(Kind kind, Step step, Recording recording) {
                 && causes.stream().anyMatch(follows);
     }
 
-    /** The instance with the fault keeps its locks in the database while it stands still. */
+    /**
+     * Returns whether a rival has timed out because the instance with the fault stands still. That instance keeps its
+     * locks in the database. During a delay it keeps its session, and so Quorate's locks, too.
+     */
     private boolean isTimeoutOfRival(Throwable failure, boolean isStalling) {
         return (kind.letsRivalsPass() && failure instanceof SQLTimeoutException)
                 || (kind == Kind.DELAY && isStalling && failure instanceof TimeoutExceededException);
     }
 
+    /** Returns whether the fault can cause an exception in the instance that it affects. */
     private boolean causes(Throwable failure) {
         if (failure instanceof CommitFailedException) {
             // During a stall, a rival may have changed any entry.

@@ -212,6 +212,7 @@ final class StoreClient implements Backend {
         public Exchange.Reply exchange(Exchange exchange) {
             requireNoCut();
             Exchange.Reply reply = real.exchange(exchange);
+            // After a postponed reply, the store has only renewed the session, and gets the same writes again.
             if (!exchange.writes().isEmpty() && !reply.postponed() && lostReplies.poll() != null) {
                 throw lostConnection();
             }

@@ -50,9 +50,16 @@ final class SweepRun {
     private volatile long begunNanos;
     private volatile long lastStepNanos;
     private volatile boolean begun;
+
+    /** Whether an instance has reached the step of the planned fault. */
     private volatile boolean reached;
+
+    /** Whether the instance with the fault stands still while its rivals work. */
     private volatile boolean isStalling;
+
     private volatile boolean hangs;
+
+    /** Whether {@link #execute} has run and passed all its checks. */
     private boolean complete;
 
     /** Creates a run in which the instance with the index {@code first} goes first. */
@@ -156,7 +163,12 @@ final class SweepRun {
         });
     }
 
-    /** Holds the calling thread until the session has ended, and until the rivals have gone ahead if they may. */
+    /**
+     * Holds the calling thread until {@code end} completes. For a stall or a delay, it then starts each rival, and
+     * waits until that one has ended or seems to wait.
+     *
+     * @param end completes when the holder's session has ended; already complete for a delay, which keeps the session
+     */
     void hold(SweptInstance holder, StepFault.Kind kind, CompletableFuture<?> end) {
         await(end::isDone);
         if (kind.letsRivalsPass() && !end.isCompletedExceptionally()) {

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.function.Executable;
  */
 final class SweptInstance {
 
-    /** Leads from a client and its sessions to the instance whose work is running. */
+    /**
+     * Points to the instance whose work is running on a client, if any. The client and all its sessions share one slot,
+     * through which they report their steps.
+     */
     static final class Slot {
         volatile @Nullable SweptInstance instance;
     }
@@ -35,8 +38,13 @@ final class SweptInstance {
     private final Slot slot;
     private final Thread thread;
     private final AtomicBoolean started = new AtomicBoolean();
+
+    /** Counts the steps with the same kind and action. The keys are steps with the occurrence 0. */
     private final Map<Step, Integer> occurrences = new ConcurrentHashMap<>();
+
+    /** The latest read or commit. The session uses it to name the step at which a blocking call returns. */
     private volatile @Nullable Step lastRequest;
+
     private volatile @Nullable Throwable failure;
     private volatile boolean ended;
     private volatile boolean isQueued;
@@ -153,7 +161,7 @@ final class SweptInstance {
         return !occurrences.isEmpty();
     }
 
-    /** Returns whether the last step has taken a ticket. */
+    /** Returns whether the last step has taken a ticket, which is a place in the queue of a lock or another recipe. */
     boolean isQueued() {
         return isQueued;
     }
@@ -220,7 +228,10 @@ final class SweptInstance {
         }
     }
 
-    /** A paused process sends nothing. A leader latch, for one, must not join again before its rival. */
+    /**
+     * Holds back further requests during a stall or a delay, until the caller completes the returned future. A paused
+     * process sends nothing: a leader latch, for one, must not join again before its rival.
+     */
     private CompletableFuture<Boolean> holdRequests(StepFault.Kind fault) {
         CompletableFuture<Boolean> over = new CompletableFuture<>();
         if (fault.letsRivalsPass()) {

@@ -42,7 +42,10 @@ final class SweptSession extends ForwardingSession {
     private static final String ASKING = "asking for";
 
     private final Backend backend;
+
+    /** Leads to the running instance. All sessions of one client share it; empty until {@link #reportTo}. */
     private final AtomicReference<SweptInstance.@Nullable Slot> slot;
+
     private final EventLoop eventLoop = new ReportingLoop();
 
     /** Completes on the event loop once the client has seen the end that {@link #end()} has asked for. */
@@ -81,7 +84,7 @@ final class SweptSession extends ForwardingSession {
         return backend.endSession(id())
                 .whenComplete((ended, failure) -> {
                     if (failure == null) {
-                        // Without a request, the client may notice the end only at its next renewal.
+                        // Any read makes the client notice the end now, instead of at its next renewal.
                         session.get(Place.USED, Read.LATEST);
                     } else {
                         seen.complete(null);
@@ -114,7 +117,7 @@ final class SweptSession extends ForwardingSession {
             return instance.afterStall(request);
         }
         if (fault.equals(Optional.of(StepFault.Kind.LOST_REPLY))) {
-            // A backend finds out the outcome of a commit as long as the session lives.
+            // A backend finds out the outcome of a commit as long as the session lives, so the session must end, too.
             return request.get().handle((result, failure) -> instance).thenCompose(this::loseReply);
         }
         fault.ifPresent(present -> instance.track(end()));
@@ -178,7 +181,10 @@ final class SweptSession extends ForwardingSession {
         return eventLoop;
     }
 
-    /** Each blocking call of a client passes {@link #runUntil} on the caller's thread, which can stall there. */
+    /**
+     * Reports the return of a blocking call as a step, if the call has got a lease, or has sent a read or a commit.
+     * Each blocking call passes {@link #runUntil} on the caller's thread, so a fault can hold that thread there.
+     */
     private final class ReportingLoop implements EventLoop {
 
         @Override

@@ -166,6 +166,7 @@ public final class TestEnsemble implements AutoCloseable {
         }
     }
 
+    /** Returns the backends of the clients from {@link #open}, without those that the test has opened itself. */
     List<EmbeddedBackend> handedOut() {
         return clients().stream().map(TestClient::backend).toList();
     }
@@ -244,6 +245,7 @@ public final class TestEnsemble implements AutoCloseable {
         return leader.isPresent() ? leader.getAsInt() : awaitLeader();
     }
 
+    /** Returns whether a member was stopped or killed, or has halted by itself. */
     boolean isDown(int member) {
         return controls()
                 .onLoop(() -> controls().members().stream()
@@ -251,7 +253,7 @@ public final class TestEnsemble implements AutoCloseable {
                                 running.id() == member && !running.lifecycle().isOver()));
     }
 
-    /** Returns the member with the highest applied index. Called on the loop. */
+    /** Returns the member with the highest applied index. Call it on the ensemble's loop, which runs all members. */
     Member newest() {
         return controls().members().stream()
                 .max(Comparator.comparingLong(Member::applied))
@@ -283,6 +285,7 @@ public final class TestEnsemble implements AutoCloseable {
                 && running.stream().anyMatch(Member::takesWrites);
     }
 
+    /** Asks the members to expire a session, and waits until it is gone. */
     void expire(long session) {
         long[] askedIn = {-1};
         await(

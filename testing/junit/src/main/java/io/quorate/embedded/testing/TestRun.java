@@ -30,6 +30,8 @@ final class TestRun implements AutoCloseable, ExtensionContext.Store.CloseableRe
     private final Duration grace;
     private final Map<String, Quorate> clients = new HashMap<>();
     private @Nullable Parameter firstClient;
+
+    /** The check for leaks, which also stops the ensemble. {@link #end} sets it, and {@link #close} runs it. */
     private @Nullable Runnable check;
 
     /** Begins a test. {@code grace} is the time for its resources to disappear. */

@@ -169,9 +169,15 @@ final class Turns {
 
     /** The semaphores order all accesses to its fields. */
     private static final class Task extends Thread {
+        /** Released to give this task the turn. */
         final Semaphore granted = new Semaphore(0);
+
+        /** Released by this task when it ends or waits. */
         final Semaphore returned = new Semaphore(0);
+
+        /** The simulated process, whose pause or death also stops this task; null for an action of the test. */
         final @Nullable VirtualClient process;
+
         private final Runnable work;
         BooleanSupplier condition = () -> true;
         volatile boolean gotInterrupt;

@@ -53,17 +53,28 @@ public final class VirtualClient {
     private final Ticker ticker;
     private final RandomGenerator reactions;
     private final VirtualEventLoops eventLoops;
+
+    /** Connects the sessions of this process to the members. It has no thread here, so {@link #run} steps it. */
     private final FrontEnd frontEnd;
+
     private final Remembering backend;
     private final Executor callbacks;
     private @Nullable Quorate quorate;
     private @Nullable ClientSession session;
+
+    /** How far {@link #skewClock} has put this process's clocks ahead of the virtual clock. */
     private long skippedNanos;
+
+    /** The virtual time of the run that is planned for the next timer; {@code Long.MAX_VALUE} if there is none. */
     private long nextTimer = Long.MAX_VALUE;
+
     private boolean runPlanned;
     private boolean paused;
     private boolean dead;
+
+    /** Whether {@link #cut} or {@link #hang} is in effect. */
     private boolean isolated;
+
     private boolean stepping;
 
     VirtualClient(VirtualEnsemble ensemble, VirtualClock clock, String name, SplittableRandom random) {
@@ -258,6 +269,7 @@ public final class VirtualClient {
         dead = true;
     }
 
+    /** Sets the fault of the newest session's connection, which replaces an earlier one. Null removes it. */
     private void interfere(String what, @Nullable Interference interference) {
         onSession(what, present -> present.interfere(interference));
         isolated = false;

@@ -26,7 +26,11 @@ public final class VirtualClock implements InstantSource {
     /** A future event. */
     private static final class Event implements Comparable<Event> {
         final long due;
+
+        /** Orders events with the same due time by their creation. */
         final long number;
+
+        /** Null once the event has run or is cancelled. A cancelled event stays queued until {@link #step} drops it. */
         private @Nullable Runnable action;
 
         Event(long due, long number, Runnable action) {
@@ -41,7 +45,9 @@ public final class VirtualClock implements InstantSource {
         }
     }
 
+    /** Lets only one thread run at a time: the test's thread, or that of an action or a blocking task. */
     private final Turns turns;
+
     private final PriorityQueue<Event> events = new PriorityQueue<>(256);
     private volatile long now;
     private long planned;

@@ -72,7 +72,11 @@ public final class VirtualEnsemble implements AutoCloseable {
     private final Map<String, VirtualClient> clients = new LinkedHashMap<>();
     private final List<Throwable> uncaught = new ArrayList<>();
     private final List<String> trace = new ArrayList<>();
+
+    /** The started members, including paused ones, as of the last {@link #membersChanged}. */
     private List<Member> running = List.of();
+
+    /** The leader that the trace has last named; 0 for none. */
     private int leader;
 
     private VirtualEnsemble(int count, long seed) {
@@ -351,6 +355,7 @@ public final class VirtualEnsemble implements AutoCloseable {
         clients.values().forEach(VirtualClient::planRun);
     }
 
+    /** Lets the leader expire a session, and waits until it is gone and the clients have caught up. */
     void expire(long session) {
         // A rival that has asked for the lock must be in the queue before the holder can join it again.
         runUntil(() -> leader().isPresent());

@@ -39,6 +39,7 @@ final class VirtualMember {
     /** Counts the starts, so that the ticks that were planned for an earlier start end. */
     private long incarnations;
 
+    /** The last seen value of the member's counter that changes whenever it may have begun or ceased to serve. */
     private long servingVersion;
 
     VirtualMember(
@@ -46,6 +47,7 @@ final class VirtualMember {
         this.ensemble = ensemble;
         this.clock = clock;
         this.network = network;
+        // Without a directory, the slot keeps the data in memory.
         this.slot = new MemberSlot(id, null, tickNanos, Driving.NONE);
         this.members = members;
         this.tickNanos = tickNanos;
@@ -66,6 +68,7 @@ final class VirtualMember {
     void start() {
         List<Integer> ids = IntStream.rangeClosed(1, members).boxed().toList();
         incarnations++;
+        // The member takes a snapshot after 10,000 records or 16 MiB.
         MemberSettings settings = new MemberSettings(
                 ZabConfig.of(id(), incarnations, ids, ZabConfig.OLDEST_FORMAT),
                 TreeLimits.DEFAULT,
@@ -113,6 +116,7 @@ final class VirtualMember {
         while (more) {
             more = member.runOnce();
         }
+        // A released member has ended and given up its storage.
         if (member.isReleased()) {
             slot.clear();
             ensemble.membersChanged();

@@ -28,6 +28,10 @@ import org.springframework.util.Assert;
  *
  * <p>A test must never reach the database of production. So Quorate connects only to a database that the test names in
  * its own {@code quorate.uri}, or in which the test's transactions run. In doubt, the startup fails.
+ *
+ * <p>A setting is <i>of the test</i> if it is an inlined or dynamic test property, or a system property. A
+ * <i>variable</i> is an environment variable. The <i>fence</i> checks a lease within the application's transaction, so
+ * it needs Quorate's tables in the same database.
  */
 final class PostgresOfTest {
 
@@ -86,6 +90,7 @@ final class PostgresOfTest {
 
     /** Returns the backend that the application would use, if that is in the database of its transactions. */
     private @Nullable Backend besideTransactions(DataSource own, Setting uri) {
+        // The test kit registers CLIENT_BEAN itself, so only another bean can be the application's backend.
         Optional<Backend> bean = Stream.of(context.getBeanNamesForType(Backend.class))
                 .filter(name -> !name.equals(TestBackend.CLIENT_BEAN))
                 .map(name -> context.getBean(name, Backend.class))

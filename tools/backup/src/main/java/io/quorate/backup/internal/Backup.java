@@ -24,6 +24,10 @@ import java.util.regex.Pattern;
 /**
  * Copies the persistent entries of a namespace into a file, while clients keep working. It exports them into a
  * temporary {@link Spool}, sorts them by creation, and writes the final state of each. Runs on the caller's thread.
+ *
+ * <p>A namespace stores its {@link Generation} in one entry, which the {@link Marker} reads. It says whether a restore
+ * or a move has closed the namespace, and has an <i>offset</i> that clients add to the backend's revisions. Fencing
+ * tokens come from those sums, so the file stores them. The <i>outer</i> generation is that of the namespaces above.
  */
 final class Backup {
 
@@ -34,7 +38,7 @@ final class Backup {
 
     private static final Pattern NEWER_GENERATION = Pattern.compile("quorate generation (?!1\n)\\d+\n");
 
-    /** The content of the file, and the tickets that existed while it was taken. */
+    /** The content of the file, and the tickets of lock holders and waiters that existed while it was taken. */
     record Taken(BackupFile.Content content, Survey survey, Inventory data) {
 
         boolean looksUnused() {
@@ -68,7 +72,9 @@ final class Backup {
         }
     }
 
-    /** Raises a doubt if the source has turned out to be unused, or outdated in part. */
+    /**
+     * Ends the command if the source has turned out to be unused or outdated in part, unless the operator allows that.
+     */
     void check(Taken taken, Questions questions) throws InterruptedException {
         taken.data().checkParts(source.name(), questions);
         if (taken.looksUnused()) {
@@ -86,6 +92,8 @@ final class Backup {
         Instant takenAt = source.now(options);
         // The read also lets a lagging server catch up.
         Marker marker = source.marker();
+        // Refuse a half-restored source: ensureActive() throws here. An untouched one is closed, but still has its
+        // former entries, so its former generation applies.
         if (source.outer().state() == Generation.State.RESTORING) {
             source.outer().ensureActive();
         }
@@ -111,7 +119,12 @@ final class Backup {
         return survey;
     }
 
-    /** Writes the final state of each entry once. Returns the number of entries that no restore could create. */
+    /**
+     * Writes the final state of each entry once. Returns the number of entries that no restore could create.
+     *
+     * <p>An entry that changed during the export has a <i>correction</i>, its final state or empty if it was deleted,
+     * and may be in the spool twice. The correction takes the place of the first item with the same creation revision.
+     */
     private long copy(Spool spool, Survey survey, BackupFile.Writer writer) throws IOException {
         spool.sort();
         Set<Key> corrected = new HashSet<>();
@@ -161,6 +174,8 @@ final class Backup {
 
     private void write(Export.Item item, Survey survey, BackupFile.Writer writer) throws IOException {
         Entry entry = survey.generationOf(item.entry().key(), source.outer()).toClient(item.entry());
+        // A restored entry gets new revisions and times. If a recipe depends on the old ones, the portable value
+        // contains them.
         Optional<Bytes> portable = RecipeEntries.portableValue(entry);
         Entry saved = new Entry(
                 entry.key(),

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * checksum  SHA-256 of all earlier bytes
  * </pre>
  *
- * <p>An entry that begins with 2 has a {@linkplain RecipeEntries#portableValue portable value}. Anyone can compute the
+ * <p>An entry that begins with 2 has a {@linkplain RecipeEntries#portableValue portable value}, which the backup has
+ * rewritten so that it does not depend on the old backend's revisions, times or sessions. Anyone can compute the
  * checksum, so a reader also refuses the keys and numbers that no backup has.
  */
 final class BackupFile {
@@ -59,8 +60,9 @@ final class BackupFile {
      * The state of the backend from which a backup was taken.
      *
      * @param revision the largest revision that a client may have seen
-     * @param leap how far revisions may have leapt since, see {@link io.quorate.spi.BackupSupport#leapAfter}
+     * @param leap how far the backend's revisions may have risen since without a commit, such as at a change of leader
      * @param sessionTimeout the longest one of the clients
+     * @param omitted the number of entries that were left out because their names are not valid keys
      */
     record Origin(Key namespace, Instant takenAt, long revision, long leap, Duration sessionTimeout, long omitted) {}
 

@@ -22,6 +22,11 @@ import java.util.TreeSet;
 /**
  * One restore's or move's exclusive hold on a target namespace, which stays closed to clients from {@link #take} until
  * {@link #activate}. A later claim takes it over, and each further write of this one then fails. Not thread-safe.
+ *
+ * <p>The namespace's {@link Generation} is one entry, which says whether it is closed. The {@link Marker} is a snapshot
+ * of that entry and its children, which record progress: {@code BEFORE} keeps the value for a cancellation, and
+ * {@code WRITTEN} exists once entries may have changed. The {@link CommitChain}, which writes the entries, adds a
+ * <i>run</i> child that guards all its commits, and a <i>step</i> child that orders them.
  */
 final class Claim {
 
@@ -32,6 +37,8 @@ final class Claim {
 
     private final OpenNamespace target;
     private Generation generation;
+
+    /** The backend's revision of this claim's last change of the generation. The next one fails if it differs. */
     private long revision;
 
     Claim(OpenNamespace target, Marker found, Generation generation) {
@@ -46,6 +53,7 @@ final class Claim {
         revision = target.change(takeover(), action);
     }
 
+    /** Returns the commit that closes the namespace. It deletes the runs of earlier claims, whose commits then fail. */
     private Commit takeover() {
         Commit.Builder commit = found.closeAs(generation);
         found.children().filter(CommitChain::isRun).forEach(commit::delete);
@@ -69,7 +77,10 @@ final class Claim {
         return revision;
     }
 
-    /** Lets tokens also exceed a floor. The next step stores that. */
+    /**
+     * Raises the offset that clients add to revisions, so that fencing tokens also exceed a floor. The next change of
+     * the generation stores that.
+     */
     void raiseTo(long floor) {
         long more = Math.max(0, floor - generation.start());
         generation = new Generation(
@@ -141,9 +152,11 @@ final class Claim {
         }
     }
 
+    /** Stores the final value of the generation, and deletes its children. */
     private void end(Bytes value, AuditedAction action) throws InterruptedException {
         Commit.Builder commit = changeTo(value);
-        // Each interrupted restore has left one step. A later one removes those that do not fit.
+        // Each interrupted restore has left one step child, so they may not all fit. A later restore removes the rest.
+        // The commit needs room for the update and the audit record.
         target.marker()
                 .children()
                 .sorted(Comparator.comparing(CommitChain::isStep))

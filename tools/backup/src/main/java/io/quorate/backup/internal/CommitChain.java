@@ -68,7 +68,10 @@ final class CommitChain {
     /** The last entry that the open batch creates below each parent. */
     private final Map<Key, Entry> lastChildren = new HashMap<>();
 
+    /** The batch that collects operations, and has not been sent yet. */
     private Batch open = new Batch(0);
+
+    /** How often in a row the backend was unavailable. */
     private int refusals;
 
     /** Creates a chain whose name no earlier one in the namespace had. */
@@ -99,7 +102,10 @@ final class CommitChain {
         return Generation.KEY.child("step-" + run + "-" + step);
     }
 
-    /** Creates an entry after its older siblings. A backend lists those of one commit by their keys. */
+    /**
+     * Creates an entry. A backend lists siblings by creation, but those of one commit by their keys. So an entry whose
+     * key sorts before that of an older sibling begins a new commit.
+     */
     void create(Entry entry) throws InterruptedException {
         Key parent = entry.key().parent().orElseThrow();
         Entry sibling = lastChildren.get(parent);
@@ -171,6 +177,10 @@ final class CommitChain {
         batch.result = target.session.commit(commit.build());
     }
 
+    /**
+     * Waits for the oldest commit. If it fails, all later ones fail too, because their step entries are missing. This
+     * method then waits for them, and sends all again.
+     */
     private void awaitOldest() throws InterruptedException {
         Batch oldest = inFlight.element();
         try {
@@ -193,6 +203,7 @@ final class CommitChain {
     }
 
     private static void adapt(Batch batch, CommitFailedException failure) {
+        // A failure of the guard or of a step entry gives a negative index: another run has taken over.
         int index = failure.index() - OWN_OPERATIONS;
         if (index < 0) {
             throw OpenNamespace.takenOver();

@@ -29,7 +29,9 @@ final class Inventory {
 
     private static final int MAX_NAMES = 10_000;
 
+    /** The entries without a value, which count as data only if they turn out to have no children. */
     private final NavigableSet<Key> withoutValue = new TreeSet<>();
+
     private final Set<Key> parents = new HashSet<>();
 
     /** The first keys that name a recipe with data, such as {@code /config/prices}, or a tree of other entries. */
@@ -70,6 +72,7 @@ final class Inventory {
             bookkeeping++;
             return;
         }
+        // An empty entry named "quorate" is no data: the ZooKeeper adapter keeps its own nodes below it.
         if (entry.optionalValue().map(Bytes::size).orElse(0) > 0) {
             count(key);
         } else if (!key.name().equals("quorate") && !isQueue(key)) {
@@ -105,6 +108,7 @@ final class Inventory {
         }
     }
 
+    /** Returns the index of the first segment that is the root of a recipe, such as {@code config}; -1 if none is. */
     private static int indexOfRecipe(Key key) {
         List<String> segments = key.segments();
         return IntStream.range(0, segments.size())
@@ -145,7 +149,9 @@ final class Inventory {
                 .findFirst();
     }
 
-    /** Raises a doubt if the data of a namespace below this one is outdated or incomplete. */
+    /**
+     * Ends the command if a namespace below this one has outdated or incomplete data, unless the operator allows that.
+     */
     void checkParts(String whole, Questions questions) {
         if (closed.isEmpty()) {
             return;

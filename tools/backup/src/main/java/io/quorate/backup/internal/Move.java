@@ -34,14 +34,22 @@ import java.util.stream.Stream;
  *   <li>The target becomes {@code ACTIVE}.
  * </ol>
  *
- * <p>Both generations contain the id of the move, so that a second call knows how far the first one came.
+ * <p>Each namespace stores these states in its {@link Generation}. There, {@code source} is the id of the move, so that
+ * a second call knows how far the first one came, and {@code location} is the new place of data that moves away. A
+ * {@link Marker} is a snapshot of the generation and its progress. The <i>outer</i> generation is that of the
+ * namespaces above. {@code ensureActive()} throws for each state but {@code ACTIVE}.
+ *
+ * <p>A {@link Doubt} is a likely mistake of the operator. Raising one ends the command unless the operator allows it.
  */
 final class Move {
 
     static final String ID_PREFIX = "move-";
 
     private final OpenNamespace source;
+
+    /** The target's URI, which the source names to its clients. */
     private final String location;
+
     private final BackupOptions options;
     private final Questions questions;
     private final Backup backup;
@@ -91,6 +99,10 @@ final class Move {
         }
     }
 
+    /**
+     * Checks for a mistyped source, and asks before its clients lose their locks. Clients <i>inside</i> are known to
+     * use the namespace. Those <i>nearby</i> use the same backend, in an unknown namespace.
+     */
     private void checkSource(Backup.Taken trial, Clients clients) throws InterruptedException {
         backup.check(trial, questions);
         if (trial.looksUnused() && clients.inside().isEmpty()) {
@@ -135,7 +147,10 @@ final class Move {
         }
     }
 
-    /** The path of a ZooKeeper URI is a part of the namespace, which a client loses when its URI changes. */
+    /**
+     * Checks that clients will find the data after they have changed only their URI. The path of a ZooKeeper URI is a
+     * part of the namespace, so the clients {@code byPath}, which name it only there, lose it with that URI.
+     */
     private void checkNamespace(Backend backend, Clients clients) {
         Key namespace = source.session.options().namespace();
         Key arrival = OpenNamespace.locationIn(backend, namespace);
@@ -162,7 +177,10 @@ final class Move {
     private final class Transfer {
 
         private final OpenNamespace target;
+
+        /** The source's marker when this command began. */
         private final Marker before;
+
         private final String id;
         private final Restore restore;
         private final TargetCheck check;
@@ -175,6 +193,7 @@ final class Move {
                     ? before.generation().source()
                     : idPrefixOf(source, target) + source.session.id() + "-"
                             + target.now(options).toEpochMilli();
+            // By default, the former entries of the target are saved in the working directory.
             this.restore = new Restore(target, options, questions, Path.of(""));
             TargetCheck.Incoming incoming = new TargetCheck.Incoming(
                     trial.content().summary(),
@@ -192,6 +211,7 @@ final class Move {
             restore.check(file);
             restore.checkCanSave(check.run());
             restore.tryAccessLists();
+            // Discard the trial. The real copy is taken once the source is closed.
             channel.truncate(0);
             return Rollback.around(() -> copy(file), this::undo, options);
         }
@@ -223,7 +243,8 @@ final class Move {
             Generation moving = before.generation().in(Generation.State.MOVING, id, location);
             long revision =
                     source.change(before.closeAs(moving).build(), source.action("move begin", "to " + location));
-            // Close the target before anything else, because the source already names it to its clients.
+            // Close the target before anything else, because the source already names it to its clients. The floor of
+            // its tokens is 0 until the copy shows the last revision of the source.
             Claim claim = restore.claim(checkApart(), 0, id, target.action("move begin", "from " + source.name()));
             Backup.Taken taken = backup.writeTo(file);
             BackupSummary summary = restore.check(file).summary();

@@ -34,8 +34,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * A session of its own with a namespace, in any {@link Generation}. It shows the backend's revisions. Each method
- * blocks the calling thread.
+ * The session through which a backup, a restore or a move reads and writes a namespace. Each method blocks the calling
+ * thread.
+ *
+ * <p>A namespace stores its {@link Generation} in one entry, which also applies to the namespaces below. The generation
+ * closes the namespace to clients during a restore or a move, and has an offset that clients add to revisions. This
+ * session ignores both: it works in a closed namespace, and shows the backend's own revisions.
  */
 final class OpenNamespace implements AutoCloseable {
 
@@ -156,10 +160,13 @@ final class OpenNamespace implements AutoCloseable {
 
     // Generations.
 
-    /** Reads the generation of the namespaces above this one. */
+    /**
+     * Reads the generation of the namespaces above this one. Also sets the watches for {@link #hasGenerationChanged}.
+     */
     Generation readOuter() throws InterruptedException {
         List<Optional<Generation>> nested = await(
                 "reading the generation", () -> GenerationWatch.start(session, () -> generationChanged.set(true)));
+        // The last element is this namespace's own generation.
         return GenerationWatch.combine(nested.subList(0, nested.size() - 1));
     }
 
@@ -173,6 +180,7 @@ final class OpenNamespace implements AutoCloseable {
         return generationChanged.get();
     }
 
+    /** Reads this namespace's own generation, with the children that record how far a restore or a move has come. */
     Marker marker() throws InterruptedException {
         return new Marker(await("reading the generation", () -> session.snapshot(Generation.KEY)));
     }

@@ -37,6 +37,10 @@ import java.util.concurrent.atomic.AtomicReference;
  * Clients are refused from the claim to the activation. No entry changes before the load.
  *
  * <p>A restore does not continue where an interrupted one ended. It deletes that one's entries and begins again.
+ *
+ * <p>Fencing tokens come from the backend's revisions plus the generation's <i>offset</i>. The claim chooses that
+ * offset so that no token repeats. The {@link Marker} is a snapshot of the generation and its progress. It has
+ * {@code WRITTEN} once this or an earlier restore may have changed entries, which are then not worth saving.
  */
 final class Restore {
 
@@ -57,7 +61,10 @@ final class Restore {
     /** The largest token at which a namespace inside the file continues. */
     private long nestedFloor;
 
+    /** The claim, set before its commit is sent, so that {@link #undo} also covers a commit with an unknown outcome. */
     private Optional<Claim> attempted = Optional.empty();
+
+    /** The number of entries that {@link #load} has processed. */
     private long done;
 
     Restore(OpenNamespace target, BackupOptions options, Questions questions, Path defaultDirectory) {
@@ -69,7 +76,10 @@ final class Restore {
 
     // Before the first write.
 
-    /** Reads the whole file, and asks for the parts of it that the target cannot keep. */
+    /**
+     * Reads the whole file, and asks the operator to accept the loss of the parts that the target cannot keep. Also
+     * fills {@link #accessLists} and {@link #nestedFloor} for the later steps.
+     */
     BackupFile.Content check(BackupFile file) throws IOException, InterruptedException {
         AtomicLong unfit = new AtomicLong();
         AtomicReference<Key> example = new AtomicReference<>(Key.ROOT);
@@ -228,6 +238,8 @@ final class Restore {
             count(Progress.Step.RESTORING, expected.entries());
         });
         chain.flush();
+        // The second pass writes the portable values again, which the backup has made independent of the old backend,
+        // and collects the access lists, children before their parents.
         Map<Key, List<Export.Grant>> restricted = new TreeMap<>(Comparator.reverseOrder());
         read(file, expected, (item, isPortable) -> {
             if (isPortable && !kept.contains(item.entry().key())) {
@@ -239,7 +251,8 @@ final class Restore {
             }
         });
         chain.flush();
-        // They come last, because they may forbid this session to write.
+        // Access lists come last, because they may forbid this session to write. They need a session without other
+        // writes.
         if (!restricted.isEmpty()) {
             try (OpenNamespace separate = target.openAnother()) {
                 restrict(separate, restricted);

@@ -18,9 +18,13 @@ import java.util.regex.Pattern;
 /**
  * The note beside backup files about the last restore of one of them.
  *
- * <p>A restored namespace stays below {@link Generation#revisionAt the clock} unless its backend's revisions leap. The
- * note tells the next restore how far they may have come in that case. Tokens never fall again, so a false note does
- * lasting harm, and a restore accepts only a note that its own user controls.
+ * <p>Fencing tokens come from revisions, and must not repeat after a restore. A restore therefore continues above
+ * {@linkplain Generation#revisionAt a revision derived from the clock}, which rises faster than any backend commits.
+ * But revisions may leap without commits, for example at a change of leader, and overtake the clock. The note records
+ * how far those of the last restored namespace may have come, so that the next restore continues above them.
+ *
+ * <p>Tokens never fall again, so a false note does lasting harm. A restore accepts only a note that its own user
+ * controls.
  */
 final class RestoreNote {
 

@@ -45,10 +45,12 @@ final class Survey {
     /** The generations of this namespace and of those below it, by the keys of the namespaces. */
     final Map<Key, Generation> generations = new HashMap<>();
 
-    /** The final state of the entries that changed while they were read. */
+    /** The final state of the entries that changed while they were read; empty for a deleted one. */
     final Map<Key, Optional<Export.Item>> corrections = new HashMap<>();
 
+    /** The number of nodes of other programs that the export has left out because their names are not valid keys. */
     long omitted;
+
     long highestRevision;
 
     private long count;
@@ -101,7 +103,10 @@ final class Survey {
         }
     }
 
-    /** Returns the generation that counts for the clients of an entry. */
+    /**
+     * Returns the generation that counts for the clients of an entry. A generation says whether a namespace is open,
+     * and applies to all namespaces below. {@code outer} is that of the namespaces above the surveyed one.
+     */
     Generation generationOf(Key key, Generation outer) {
         Generation result = outer;
         for (Map.Entry<Key, Generation> namespace : generations.entrySet()) {
@@ -110,7 +115,9 @@ final class Survey {
         return result;
     }
 
-    /** Returns the largest offset that a client of this namespace or of one below it uses. */
+    /**
+     * Returns the largest offset that a client of this namespace or of one below it adds to the backend's revisions.
+     */
     long largestOffset(Generation outer) {
         return generations.values().stream().mapToLong(Generation::offset).reduce(outer.offset(), Math::max);
     }

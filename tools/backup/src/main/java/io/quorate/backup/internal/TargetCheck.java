@@ -13,6 +13,11 @@ import java.util.TreeMap;
 /**
  * Checks the namespace that a restore or a move will write into, and writes nothing. A likely mistake, such as live
  * clients or foreign data, raises a {@link Doubt}, which ends the command unless the operator allows it.
+ *
+ * <p>The {@link Marker} has the target's {@link Generation}: its state, the id of the backup or move that led to it
+ * ({@code source}), and the new place of data that has moved away ({@code location}). It also shows how far an
+ * unfinished restore or move has come: {@code WRITTEN} once entries may have changed, and {@code COPIED} once a move
+ * has written all of them.
  */
 final class TargetCheck {
 
@@ -22,7 +27,8 @@ final class TargetCheck {
     /**
      * The data that a target is to receive.
      *
-     * @param id begins the source of each generation that this command writes
+     * @param id the id of the backup, or the prefix of the ids of all moves from one source. An unfinished generation
+     *     whose {@code source} begins with it is from an earlier run of this command
      * @param arrivedBy identifies the move that has brought the data to its present place; may be empty
      */
     record Incoming(BackupSummary summary, Inventory data, String id, String arrivedBy) {}
@@ -79,6 +85,10 @@ final class TargetCheck {
         confirmDeletion(found);
     }
 
+    /**
+     * Raises a doubt if the command would open a namespace again whose data has moved away. Moving that data back is no
+     * mistake, and a nested namespace that is also closed in the incoming data stays closed.
+     */
     private void checkMoved(Found found) {
         Map<Key, Generation> closed = new TreeMap<>(found.data().closed);
         closed.keySet().removeAll(incoming.data().closed.keySet());
@@ -119,6 +129,9 @@ final class TargetCheck {
                                 + ", so it may belong to another application"));
     }
 
+    /**
+     * Clients <i>inside</i> are known to use the target. Those <i>nearby</i> use its backend, in an unknown namespace.
+     */
     private void checkClients(Survey survey) throws InterruptedException {
         Clients clients = Clients.of(target, survey);
         String advice = ". The session of a killed process counts until it expires";

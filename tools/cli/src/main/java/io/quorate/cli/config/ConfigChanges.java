@@ -27,6 +27,11 @@ final class ConfigChanges {
         keys = from.entries().equals(to.entries()) ? difference : new Difference(from, to);
     }
 
+    /**
+     * Replaces the key {@code document}, which holds a whole YAML or JSON file, by one key for each value in it, such
+     * as {@code document:pool.size}. Later sections of a YAML file get their number, as in
+     * {@code document:2:pool.size}.
+     */
     private static Content expanded(Content content) {
         Map<String, Bytes> values = new TreeMap<>(content.entries().asMap());
         List<Map<String, String>> sections = Optional.ofNullable(values.get(ConfigEntries.DOCUMENT))
@@ -85,7 +90,10 @@ final class ConfigChanges {
         return rows;
     }
 
-    /** Returns the rows for a log, which show the values only of the keys that the instances call plain. */
+    /**
+     * Returns the rows for a log. They show values only for {@code plainKeys}, which an instance reads and none treats
+     * as a secret.
+     */
     List<Map<String, Object>> rows(Set<String> plainKeys) {
         List<Map<String, Object>> rows = rows();
         for (Map<String, Object> row : rows) {

@@ -44,7 +44,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** Reads, watches and changes configurations. */
+/**
+ * Reads, watches and changes configurations.
+ *
+ * <p>A configuration is a series of numbered <i>revisions</i>; 0 means that it was never published. It has single keys,
+ * or one <i>document</i> with a whole file. The <i>instances</i> are the application's processes that watch it, and may
+ * refuse a change beforehand. A <i>canary</i> is a revision for only some of them, and a <i>rollout</i> widens a canary
+ * in steps. {@link ConfigSender} publishes a change, and returns the exit status.
+ */
 @Command(
         name = "config",
         description = "Reads, watches and changes a configuration.",
@@ -116,6 +123,7 @@ public final class ConfigCommand extends Subcommand.Group {
         }
     }
 
+    /** Returns the current revision, and throws if the configuration was never published. */
     private static Content published(Quorate quorate, ConfigPublisher publisher) throws InterruptedException {
         Content content = publisher.current();
         if (content.revision() == 0 && content.entries().isEmpty()) {
@@ -143,9 +151,9 @@ public final class ConfigCommand extends Subcommand.Group {
 
     @Command(description = "Prints the configuration now and after each change, until it is interrupted.")
     int watch(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
+        // The watcher publishes no status, because this process must not count as an instance.
         try (Quorate quorate = parent.open();
-                ConfigWatcher<ConfigEntries> watcher = ConfigWatcher.builder(
-                                name, ConfigCodec.raw()) // This process does not run the configuration.
+                ConfigWatcher<ConfigEntries> watcher = ConfigWatcher.builder(name, ConfigCodec.raw())
                         .publishStatus(false)
                         .start(quorate)) {
             watcher.onChange(change -> {
@@ -326,6 +334,7 @@ public final class ConfigCommand extends Subcommand.Group {
     private boolean saveAndDelete(ConfigPublisher publisher, boolean isForced, SavedCopy copy)
             throws InterruptedException, IOException {
         String name = publisher.name();
+        // This names the command that an operator should run if a signal interrupts the change.
         parent.notices().changing("config", "history", name);
         String format;
         byte[] content;

@@ -16,6 +16,9 @@ import picocli.CommandLine.TypeConversionException;
 /**
  * The format of a file that holds a whole configuration. The messages of {@link #read}, {@link #flatten} and
  * {@link #write} complete a sentence about the file, and repeat no value.
+ *
+ * <p>A properties file becomes single keys. A file of another format becomes a <i>document</i>: one key whose value is
+ * the whole file. The <i>sections</i> of a YAML document are its parts between {@code ---} lines.
  */
 public enum ConfigFormat {
     /** Keys and values. */

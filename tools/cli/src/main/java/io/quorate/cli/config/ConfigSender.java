@@ -31,6 +31,10 @@ import java.util.Set;
 /**
  * Sends one update of a configuration, prints the outcome, and returns it as an exit status. The answers of the
  * instances and the progress go to the standard error.
+ *
+ * <p>The <i>instances</i> are the application's processes that watch the configuration. They check an update before it
+ * is published. A <i>canary</i> is a revision for only some of them, and a <i>rollout</i> widens a canary in steps.
+ * Revision 0 stands for a configuration that was never published, or for an update that has no number yet.
  */
 final class ConfigSender {
 
@@ -97,6 +101,7 @@ final class ConfigSender {
         }
     }
 
+    /** Prints which revision was current before, and the command that undoes the change. */
     private void replaced(long revision) {
         Notices notices = command.notices();
         if (options.isCanary()) {
@@ -108,7 +113,9 @@ final class ConfigSender {
         }
     }
 
-    /** A damaged revision must not stop the update that replaces it. */
+    /**
+     * Returns the current revision, without entries if it is damaged: that must not stop the update that replaces it.
+     */
     static Content current(ConfigPublisher publisher) throws InterruptedException {
         try {
             return publisher.current();
@@ -133,6 +140,7 @@ final class ConfigSender {
         }
     }
 
+    /** Finds out on a new client whether an interrupted rollout has ended and left revision {@code before} current. */
     private int interrupted(long before) throws InterruptedException {
         try (Quorate quorate = command.connect()) {
             Status status = quorate.configPublisher(name).status();

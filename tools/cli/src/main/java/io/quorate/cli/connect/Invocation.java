@@ -47,7 +47,11 @@ public abstract class Invocation implements Runnable {
     private final Opener opener;
     private final Map<String, String> environment;
     private final SecuredBackends secured = new SecuredBackends();
+
+    /** Whether the subcommand may set up a new backend, such as PostgreSQL's tables or an embedded directory. */
     private boolean createsSchema;
+
+    /** How the subcommand treats an unused place. {@code HOLDING} stands for {@code lock} and {@code lead}. */
     private Access access = Access.EXISTING;
 
     @SuppressWarnings("NullAway.Init")
@@ -110,7 +114,7 @@ public abstract class Invocation implements Runnable {
     /** Runs the subcommand, and returns its exit status. */
     public int execute(ParseResult parsed) {
         String name = parsed.hasSubcommand() ? parsed.subcommand().commandSpec().name() : "";
-        // The user of serve must not believe that these options protect its port.
+        // The user of serve must not believe that these options protect its port. Map.of() ignores the environment.
         if (LOCAL.contains(name) && !credentials.with(Map.of()).isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(), "--tls-* and --digest-file are for clients, and have no effect on " + name);
@@ -190,9 +194,9 @@ public abstract class Invocation implements Runnable {
     }
 
     /** Names the place. Cron mails all output, so a holding command without a terminal names it only if it fails. */
+    // The method main selects the console that is null without a terminal.
     @SuppressWarnings("SystemConsoleNull")
-    public // The method main selects the console that is null without a terminal.
-    void announce(String place) {
+    public void announce(String place) {
         notices.setPlace(place);
         if (access != Access.HOLDING || System.console() != null) {
             notices.sayPlace();
@@ -248,6 +252,7 @@ public abstract class Invocation implements Runnable {
     }
 
     private Quorate.Builder builder() {
+        // The client must not mark the namespace as used: a mistyped one would look right from then on.
         return Quorate.builder()
                 .ownerName(owner == null ? defaultOwner() : owner)
                 .namespace(Key.of(namespace))

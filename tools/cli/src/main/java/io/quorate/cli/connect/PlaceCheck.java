@@ -7,7 +7,13 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** Refuses a namespace that looks mistyped or forgotten. */
+/**
+ * Refuses a namespace that looks mistyped or forgotten.
+ *
+ * <p>A {@link Place} reports whether applications use the namespace, and has a <i>doubt</i> if none seems to. The doubt
+ * fails the command, with two exceptions: a watching command only warns, and a command that creates data may be the
+ * first user of a backend.
+ */
 final class PlaceCheck {
 
     @Option(
@@ -16,6 +22,10 @@ final class PlaceCheck {
             description = "Accepts a namespace that no application seems to use, such as a new one.")
     private boolean allowsEmpty;
 
+    /**
+     * The name that {@code lock} or {@code lead} will hold; empty for other commands. The namespace stores each name
+     * that has passed the check, so that a cron job keeps working when an application joins the backend.
+     */
     private Optional<HeldName> held = Optional.empty();
 
     void setHeld(HeldName name) {
@@ -23,7 +33,7 @@ final class PlaceCheck {
     }
 
     /**
-     * Checks the namespace of a client.
+     * Checks the namespace of a client. If it passes, stores the {@link #held} name in the backend.
      *
      * @throws IllegalArgumentException if it looks wrong
      */

@@ -29,9 +29,17 @@ public final class Notices implements AutoCloseable {
     private final PrintWriter err;
     private final List<String> locatingOptions = new ArrayList<>();
     private final Thread onSignal = new Thread(this::interrupted, "quorate-interrupted");
+
+    /** The backend and namespace, until {@link #sayPlace} has printed them. */
     private @Nullable String unsaidPlace;
+
     private boolean hasPlace;
+
+    /**
+     * The progress of a change, which the shutdown hook prints at a signal; null for a command that changes nothing.
+     */
     private @Nullable String state;
+
     private @Nullable Quorate client;
     private boolean isInterrupted;
 

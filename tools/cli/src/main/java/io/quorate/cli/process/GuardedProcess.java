@@ -35,10 +35,20 @@ final class GuardedProcess {
     private final Duration grace;
     private final boolean ignoresBackground;
     private final PrintWriter messages;
+
+    /**
+     * The command and its descendants. {@code scan()} searches for new ones; {@code running()} lists the known ones.
+     */
     private final ProcessTree tree = new ProcessTree();
+
     private long polls;
+
+    /** The lease's remaining time at the last poll. A larger one shows a renewal, which the watchdog must learn of. */
     private Duration lastLeft = Duration.ZERO;
+
     private boolean isLost;
+
+    /** Whether this process has received {@code TERM} while the command ran. */
     private boolean gotTerm;
 
     /**
@@ -73,7 +83,7 @@ final class GuardedProcess {
             checkHeldAfter(process);
             return isLost ? ExitStatus.LOST : process.exitValue();
         } catch (IOException e) {
-            // The outer message names the watchdog's link as the directory.
+            // The command enters its directory through a link of the watchdog, which the outer message would name.
             report("cannot run " + command.get(0) + ": "
                     + Objects.requireNonNullElse(e.getCause(), e).getMessage());
             return ExitStatus.NOT_FOUND;
@@ -133,6 +143,7 @@ final class GuardedProcess {
         }
         update(watchdog, left);
         if (wasStopped && !isLost) {
+            // A signal to the whole process group has already reached the processes in it.
             boolean reachedGroup = signals.drain();
             tree.scan().stream()
                     .filter(each -> !reachedGroup || !ProcessTree.isInOwnGroup(each))
@@ -166,6 +177,7 @@ final class GuardedProcess {
         lastLeft = left;
     }
 
+    /** Lets the watchdog kill the processes if no further update arrives before the lease expires. */
     private void update(Watchdog watchdog, List<ProcessHandle> processes) {
         watchdog.watch(processes, Collections.max(List.of(lease.remaining(), KILL_MARGIN)));
     }

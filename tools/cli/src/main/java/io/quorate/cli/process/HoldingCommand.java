@@ -84,7 +84,8 @@ abstract class HoldingCommand extends Subcommand implements Callable<Integer> {
     @Override
     public final Integer call() throws InterruptedException {
         refuseAmbiguousOptions();
-        // Each renewal proves the lock for nearly half of the session timeout, and comes after a sixth of it.
+        // A renewal makes the lease valid for nearly half of the session timeout, and the next one follows after a
+        // sixth. With a longer grace, the command could get TERM between two normal renewals.
         Duration longest = parent.sessionTimeout().dividedBy(4);
         if (grace.compareTo(longest) > 0) {
             throw new IllegalArgumentException(

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A terminal or a supervisor may signal the whole process group, and the command must not get the signal twice. Java
  * does not report the sender of a signal. So an idle {@code cat} runs in the group as a witness: if the signal ends the
  * witness, the command has received it, too.
+ *
+ * <p>The <i>command</i> is the child process of {@code quorate lock} or {@code lead}. Other subcommands never call
+ * {@link #beginQueueing}, so each signal interrupts the thread that has created this object.
  */
 public final class Signals implements AutoCloseable {
 
@@ -58,7 +61,10 @@ public final class Signals implements AutoCloseable {
     private final Queue<Signal> queue = new ConcurrentLinkedQueue<>();
     private boolean isQueueing;
     private @Nullable Process witness;
+
+    /** The number of the last signal before {@link #beginQueueing}; 0 if there was none. */
     private int received;
+
     private boolean lastReachedGroup;
 
     /** Begins to receive signals. Called by the thread that waits for the lock. */
@@ -152,7 +158,7 @@ public final class Signals implements AutoCloseable {
         }
     }
 
-    /** Returns the signals to the JVM. */
+    /** Gives the signals their default action in the operating system, and ends the witness. */
     @Override
     public synchronized void close() {
         NUMBERS.keySet().forEach(name -> handle(name, null));

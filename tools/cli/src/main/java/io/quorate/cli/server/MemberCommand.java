@@ -72,6 +72,7 @@ public final class MemberCommand extends Subcommand implements Callable<Integer>
                 confirmRemoval(
                         members.stream().filter(BackendView.Member::voter).count() - 1);
             }
+            // After a signal, the operator is advised to check the outcome with "quorate members".
             parent.notices().changing("members");
             parent.notices().say("waiting until the change is complete, for at most " + Times.text(wait));
             switch (action) {
@@ -107,6 +108,7 @@ public final class MemberCommand extends Subcommand implements Callable<Integer>
         }
     }
 
+    /** Prints the former state of the member, and the command that restores it. */
     private void report(Optional<BackendView.Member> before) {
         Notices notices = parent.notices();
         if (before.isPresent()) {

@@ -49,8 +49,12 @@ final class TransferDialog {
                     + " The refusal names the case.")
     private List<String> allowed = new ArrayList<>();
 
+    /** The likely mistakes that the operator has accepted by typing their labels, so that none is asked twice. */
     private final Set<Doubt> typed = EnumSet.noneOf(Doubt.class);
+
+    /** The state that the work has reported after it failed or was interrupted during its writes. */
     private Optional<UnfinishedTransfer> unfinished = Optional.empty();
+
     private String usualState = "this run has changed nothing";
 
     BackupOptions.Builder options(Dialog dialog) {

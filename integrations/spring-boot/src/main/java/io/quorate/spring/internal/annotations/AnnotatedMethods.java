@@ -45,7 +45,8 @@ import org.springframework.util.ClassUtils;
  * new bean to this post-processor, on the thread that creates the bean.
  *
  * <p>A method with one of the first two is <i>guarded</i>: its bean gets a proxy with an interceptor, the guard. The
- * class also collects the jobs and leaderships, which {@link RecipeLifecycle} starts.
+ * class also collects the jobs and leaderships, which {@link RecipeLifecycle} starts. And it lets each transaction
+ * manager and transactional proxy check the caller's leases before a commit.
  *
  * <p>It has no order, so it runs after the processors that create other proxies, and before the one of
  * {@code @Scheduled}.
@@ -63,7 +64,10 @@ public final class AnnotatedMethods implements SmartInstantiationAwareBeanPostPr
     private final Map<String, LeaderOnlyWork> leaderOnly = new ConcurrentHashMap<>();
     private final Map<Class<?>, Set<Method>> methods = new ConcurrentHashMap<>();
     private final Map<BeanMethod, List<Advisor>> guards = new ConcurrentHashMap<>();
+
+    /** The names of the beans with annotated methods that have passed this post-processor. */
     private final Set<String> processed = ConcurrentHashMap.newKeySet();
+
     private volatile boolean started;
 
     /** Matches the calls of one method of a class. */
@@ -257,6 +261,7 @@ public final class AnnotatedMethods implements SmartInstantiationAwareBeanPostPr
         addJob(beanName, bean, method, annotation, false);
     }
 
+    /** Registers a job. {@code isChange} says that properties have changed, which may add a job after the start. */
     private void addJob(String beanName, Object bean, Method method, ClusterScheduled annotation, boolean isChange) {
         if (JobMethod.isDisabled(annotation, attributes)) {
             return;

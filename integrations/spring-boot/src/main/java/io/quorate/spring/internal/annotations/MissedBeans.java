@@ -29,6 +29,7 @@ final class MissedBeans implements BeanFactoryPostProcessor, SmartInitializingSi
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
         factory = beans;
+        // A singleton that exists this early was registered ready-made, unless it is a post-processor or one needs it.
         for (String name : beans.getSingletonNames()) {
             if (beans.containsBeanDefinition(name)
                     && beans.getDependentBeans(name).length == 0
@@ -45,6 +46,7 @@ final class MissedBeans implements BeanFactoryPostProcessor, SmartInitializingSi
         for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
             Object existing = beans.getSingleton(name);
             if (existing != null) {
+                // Adds the check of leases to a transaction manager that the post-processor has missed.
                 methods.calls().fence(existing);
             }
             Class<?> type = beans.getType(name, false);

@@ -58,8 +58,13 @@ public final class RecipeLifecycle
     private final AnnotatedMethods methods;
     private final Duration leaderOnlyGrace;
     private final boolean autoStartup;
+
+    /** The application's beans that compete. {@link #stop} adds the jobs, and closes them all. */
     private final List<CompetingRecipe> started = new CopyOnWriteArrayList<>();
+
+    /** The elections that this class has created for {@link LeaderOnly} methods whose name no bean has. */
     private final Map<LeaderOnlyWork, Candidate> elections = new ConcurrentHashMap<>();
+
     private volatile boolean running;
 
     /** The jobs of annotated methods. The map's monitor guards it and the next two fields. */
@@ -138,7 +143,10 @@ public final class RecipeLifecycle
         }
     }
 
-    /** A new job waits in the queue behind the one that it replaces, so their runs do not overlap. */
+    /**
+     * Closes the outdated jobs and starts the new ones. A new job waits in the backend's queue behind the one that it
+     * replaces, so their runs do not overlap.
+     */
     private void updateJobs() {
         if (!runsJobs) {
             return;

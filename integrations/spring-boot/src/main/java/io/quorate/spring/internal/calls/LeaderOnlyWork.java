@@ -56,6 +56,7 @@ public final class LeaderOnlyWork {
     /** Completes when no method runs any more; null unless the application shuts down. */
     private @Nullable CompletableFuture<Void> drained;
 
+    /** Registers a method. This instance steps down only if all registered methods fail. */
     public void add(Method method) {
         locked(() -> failures.putIfAbsent(method, 0));
     }
@@ -68,7 +69,7 @@ public final class LeaderOnlyWork {
         return begin(new Term(leadership, true));
     }
 
-    /** Allows the methods to run during a term of a bean. */
+    /** Allows the methods to run during a term of the application's own election bean. Never steps down. */
     public void follow(Leadership leadership) {
         begin(new Term(leadership, false));
     }

@@ -117,6 +117,7 @@ final class LockedMethod implements MethodInterceptor {
             return calls.proceedLocked(call, method, hold);
         } finally {
             calls.afterTransaction(method, hold, () -> {
+                // True only for the last of this thread's calls that share the lease.
                 if (hold.end()) {
                     release(lease);
                 }

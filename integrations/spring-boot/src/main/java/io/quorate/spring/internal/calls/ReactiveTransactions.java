@@ -26,6 +26,9 @@ import reactor.util.context.ContextView;
  * the application has Reactor and {@code spring-tx}.
  *
  * <p>It is an advice inside the transaction, because the listeners of a manager do not see Reactor's context.
+ *
+ * <p>Reactor's context has an {@link AsyncWork} for each annotated call around the subscriber. Such a call keeps its
+ * lease until all <i>parts</i> of its work have ended, and a commit counts as one more part.
  */
 final class ReactiveTransactions implements MethodInterceptor {
 

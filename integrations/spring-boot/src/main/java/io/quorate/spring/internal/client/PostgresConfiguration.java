@@ -77,6 +77,7 @@ public class PostgresConfiguration {
         Optional<OtherDatabase> other = trustsUrl ? Optional.empty() : OtherDatabase.of(dataSource);
         if (other.isPresent()) {
             backend.close();
+            // Not PostgreSQL. An in-memory database gets an in-memory backend, and any other fails the startup.
             return other.get().substitute(context.getClassLoader());
         }
 

@@ -21,14 +21,17 @@ import org.springframework.util.ClassUtils;
 final class Ciphers {
 
     private static final String PREFIX = "{cipher}";
+
+    /** The name of the property source in which Spring Cloud keeps the decrypted values. */
     private static final String DECRYPTED = "decrypted";
+
     private static final boolean HAS_SPRING_CLOUD = ClassUtils.isPresent(
             "org.springframework.cloud.bootstrap.encrypt.DecryptEnvironmentPostProcessor",
             Ciphers.class.getClassLoader());
 
     private Ciphers() {}
 
-    /** Returns the decrypted ones of some properties, which an environment contains. */
+    /** Returns the plain values of those properties that are encrypted. The environment must contain the properties. */
     static Map<String, String> decrypt(Map<String, String> properties, ConfigurableEnvironment environment) {
         Map<String, String> plain = new HashMap<>(properties);
         plain.values().removeIf(value -> !HAS_SPRING_CLOUD || !value.startsWith(PREFIX));

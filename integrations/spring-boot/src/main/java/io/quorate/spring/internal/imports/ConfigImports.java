@@ -110,12 +110,17 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
         ConfigurableEnvironment early = RecordingSource.copy(environment, UnaryOperator.identity());
         List<Start> starts = new ArrayList<>();
         for (ImportMarker marker : ImportMarker.all(environment)) {
+            // The marker has recorded the properties that Spring has read so far. handOver ends that recording.
             EarlyRead read = marker.handOver(environment);
+            // A property is fixed if the early read has needed it to connect.
             Predicate<ConfigurationPropertyName> isUsed =
                     name -> read.isFixed(name) || uses.isBoundEarly(name) || marker.wasUsed(name);
+            // The import cannot set the fixed properties. If the early read has not used the client's backend, Spring
+            // has seen other values or none, so the import cannot set any property that Spring has used.
             boolean isSame = read.hasBackendOf(quorate);
             ImportCodec codec = new ImportCodec(
                     new ImportRules(marker, environment, isSame ? read::isFixed : isUsed, decryption), uses);
+            // From now on, an empty source above the import's values records the application's lookups.
             environment.getPropertySources().addBefore(RecordingSource.POSITION + marker.location(), codec.recorder());
             starts.add(new Start(codec, early, isUsed, read.newest().filter(any -> isSame), read.advice()));
         }
@@ -162,6 +167,7 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
         return source -> (PropertySource<?>) requireNonNull(ReflectionUtils.invokeMethod(wrap, converter, source));
     }
 
+    /** Returns the current values of an import, without trying them on the beans. */
     private static Imported untried(Quorate quorate, Start start) throws InterruptedException {
         ImportCodec codec = start.codec();
         try {
@@ -258,6 +264,7 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
         /** The changes that may not have reached the beans. After a failure, the next revision applies them, too. */
         private final Set<String> changed = new HashSet<>();
 
+        /** The names of the beans that use those changed properties. */
         private final Set<String> readers = new HashSet<>();
 
         Import(Start start, ConfigWatcher<Imported> watcher) {
@@ -287,7 +294,10 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
             replace(codec, current);
         }
 
-        /** Returns whether to keep an early revision, because the backend has since failed or has got a newer one. */
+        /**
+         * Returns whether to start on the early revision. It must pass the check of the beans. And either the watcher
+         * has received nothing, or its newer revision changes a property that Spring has already used.
+         */
         private boolean staysOn(ConfigSnapshot<Imported> early) {
             return watcher.latest()
                             .map(late -> late.revision() > early.revision()
@@ -314,6 +324,7 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
             return snapshot.value();
         }
 
+        /** Handles an import without a valid revision: fails the startup, unless the import is optional. */
         private Imported without(String reason) {
             if (codec.location().isRequired()) {
                 throw new StartException(

@@ -72,19 +72,25 @@ final class EarlyRead {
     /** The URL, user and password of the data source; empty unless that is the backend. */
     private List<String> database = List.of();
 
+    /** The backend and namespace that this read has tried; empty if it has tried none. */
     private String address = "";
+
     private String advice = "Quorate can load an import earlier only if quorate.uri or spring.datasource.url names the"
             + " backend that the application uses.";
     private Optional<ConfigSnapshot<Imported>> snapshot = Optional.empty();
     private boolean isNewest;
 
-    /** Reads the settings of the connection, but does not connect. */
+    /**
+     * Reads the settings of the connection, but does not connect. {@code earlier} is the previous read of this import,
+     * if Spring Boot has loaded more files since.
+     */
     EarlyRead(ImportMarker marker, ConfigurableEnvironment environment, @Nullable EarlyRead earlier) {
         this.marker = marker;
         this.environment = environment;
         this.beforeImport = earlier == null ? Set.copyOf(marker.lookups()) : earlier.beforeImport;
         this.withoutImports =
                 RecordingSource.copy(environment, marker.location().toString(), Map.of());
+        // Each name that the binder looks up below becomes fixed, together with all names under it.
         Set<String> names = new HashSet<>(FIXED);
         ConfigurableEnvironment recorded = RecordingSource.copy(withoutImports, UnaryOperator.identity());
         recorded.getPropertySources().addFirst(new RecordingSource("connection", Map.of(), names::add));
@@ -105,6 +111,7 @@ final class EarlyRead {
             // The client bean reports a bad setting, unless the application has a converter for it.
             properties = Optional.empty();
         }
+        // The bare prefix "quorate" would fix all of Quorate's properties.
         Stream.concat(names.stream(), beforeImport.stream())
                 .filter(name -> !name.equals("quorate"))
                 .forEach(name -> fixed.add(RecordingSource.canonical(name)));
@@ -180,6 +187,7 @@ final class EarlyRead {
 
     private void connect(QuorateProperties client) throws InterruptedException, IOException, SQLException {
         String uri = client.uri();
+        // A private backend lives in memory, so a new one would have nothing to read.
         boolean hasUri = StringUtils.hasText(uri) && !BackendChoice.PRIVATE.equals(uri);
         if (!hasUri && database.isEmpty()) {
             return;

@@ -25,7 +25,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 /**
  * Decodes a revision of a {@code quorate:} import into Spring properties, and refuses it if the application could not
  * use them. The import's watcher calls it for each revision, and for each change that a publisher asks it to check.
- * Every value reaches the beans through this class, also a forced one and one from the last good file.
+ * Every value reaches the beans through this class, also one that a publisher has forced past the check, and one from
+ * the file with the last good revision.
  *
  * <p>It applies the {@link ImportRules}, and then runs a <i>trial</i>: each {@code @Value} and
  * {@code @ConfigurationProperties} reads the new values in a copy of the environment. A key is known if the trial reads
@@ -73,7 +74,10 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
     /** The values with which Spring has created the beans; null while they load. */
     private volatile @Nullable Imported initial;
 
-    /** The places that fail the check although the application has started, so the check is wrong about them. */
+    /**
+     * The places, such as {@code @Value} fields, that fail the check although the application has started, so the check
+     * is wrong about them.
+     */
     private volatile Set<PropertyUse> unreliable = Set.of();
 
     ImportCodec(ImportRules rules, PropertyUses uses) {
@@ -139,6 +143,11 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
         });
     }
 
+    /**
+     * Reports which keys take effect, which are unknown, and which are secret or plain, so that tools may show them. A
+     * property is <i>read</i> if the trial has taken its value from this import. It is <i>wanted</i> if any code has
+     * asked for it, even if another source has answered.
+     */
     private void report(ConfigEntries entries, Candidate candidate, ImportTrial trial, KeyReport report) {
         Map<String, String> keys = candidate.imported().keys();
         Imported values = candidate.imported();
@@ -198,6 +207,7 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
         }
         Set<String> keys = new HashSet<>();
         addKeptKeys(changed, values, trial, keys);
+        // The revision has removed a property. Only a trial of the initial values finds its readers.
         if (!trial.has(changed)) {
             addKeptKeys(changed, first, trial(first), keys);
         }

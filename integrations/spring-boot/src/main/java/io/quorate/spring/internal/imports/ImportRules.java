@@ -33,6 +33,7 @@ record ImportRules(
         Predicate<ConfigurationPropertyName> isTooLate,
         UnaryOperator<PropertySource<?>> jasypt) {
 
+    /** The start of a placeholder whose name contains a dollar sign, so that another value may supply the name. */
     private static final Pattern COMPUTED_NAME = Pattern.compile("\\$\\{[^:}$]*+\\$");
 
     /** A dollar sign that does not begin a whole placeholder with a fixed name. */
@@ -144,6 +145,9 @@ record ImportRules(
         private String property = "";
         private int lookups;
         private long cost;
+
+        // For the present value, with all that it refers to: whether it reads a random property, whether it may build
+        // the name of a placeholder, and whether it has a loose dollar sign, which may form a new placeholder.
         private boolean isRandom;
         private boolean computesName;
         private boolean hasLooseDollar;
@@ -183,6 +187,7 @@ record ImportRules(
             }
         }
 
+        /** Refuses an expression or a long string, and adds the string to the cost. */
         private String checked(String text) {
             int start = text.indexOf("#{");
             require(

@@ -21,7 +21,10 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Shows the health of the backend in Spring Boot 4, and reports the application's health to rollouts. */
+/**
+ * Shows the health of the backend in Spring Boot 4. Also reports the application's health to rollouts, which try a new
+ * configuration on some instances first.
+ */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(HealthIndicator.class)
 class HealthOfBoot4 {

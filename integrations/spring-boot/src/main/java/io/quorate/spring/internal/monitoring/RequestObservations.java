@@ -24,8 +24,9 @@ import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Counts the HTTP requests that Spring observes, for the error rates of rollouts. Spring Boot adds the handlers to its
- * observation registry. Without a registry, the counts stay at zero.
+ * Counts the HTTP requests that Spring observes, for the error rates of rollouts, which try a new configuration on some
+ * instances first. Spring Boot adds the handlers to its observation registry. Without a registry, the counts stay at
+ * zero.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnWebApplication

@@ -30,13 +30,18 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * <p>The guard only observes: it sends no statement, and changes neither an entity nor the session. It skips entities
  * with a version, which Hibernate checks, and rows that the transaction has already written or locked.
  *
- * <p>A guard belongs to one call, and is bound to its thread as one of Spring's resources.
+ * <p>A guard belongs to one call, and is bound to its thread as one of Spring's resources. {@link HibernateEvents}
+ * finds it there, calls {@link #check} before each flush and {@link #flushed} after it, and reports refreshed and
+ * removed entities. The check also runs before a commit.
  */
 final class EntityGuard {
 
     private final Method method;
     private final LoadHistory history;
+
+    /** The watched entities, with their values at the start of the call or after the last flush. */
     private final IdentityHashMap<Object, EntitySnapshot> snapshots = new IdentityHashMap<>();
+
     private final List<Session> sessions = new ArrayList<>();
     private final Set<Object> changed = Collections.newSetFromMap(new IdentityHashMap<>());
     private @Nullable StaleReadException refusal;

@@ -26,7 +26,9 @@ import org.springframework.util.StringUtils;
 /**
  * Ties the transactions of a thread to the leases of its annotated methods. The interceptors call it on their threads,
  * so that a lock lasts until the caller's transaction has ended. It also adds a listener to each transaction manager,
- * which fails a commit if a lease of the thread has ended.
+ * which fails a commit if a lease of the thread has ended. On PostgreSQL, the database checks the leases again inside
+ * the commit; that is the <i>fence</i>. Finally, {@code EarlierReads} keeps a method from acting on data that its
+ * thread has read before the lock.
  *
  * <p>Loaded only if the application has {@code spring-tx}.
  */
@@ -47,6 +49,7 @@ public final class Transactions {
         return ClassUtils.isPresent(className, Transactions.class.getClassLoader());
     }
 
+    /** Returns whether an advisor is the one that begins the transactions of {@code @Transactional} methods. */
     public static boolean isBegunBy(Advisor advisor) {
         return advisor.getAdvice() instanceof TransactionInterceptor;
     }
@@ -66,6 +69,8 @@ public final class Transactions {
 
     /** Runs an action after the caller's transaction. Returns false if the method took part in none. */
     public boolean defer(Method method, Runnable action) {
+        // With open transactions of several managers, the action waits for the outermost. A synchronization would run
+        // after the innermost.
         if (open.deferIfSeveral(action)) {
             return true;
         }

@@ -40,7 +40,7 @@ import org.springframework.validation.Validator;
  *
  * <p>Publishers see the problems that it returns, so these repeat no message that may contain a value.
  *
- * @param target creates what to bind
+ * @param target creates the object to bind
  * @param isExact whether the new object is like the bean. If a factory method sets defaults, for example, it is not,
  *     and only the problems of single values count
  */
@@ -64,6 +64,8 @@ record BindingUse(
         try {
             Binder binder = binder(environment, conversion);
             Bindable<?> object = target.get();
+            // Only the application's own class is created and validated. For a library's class, the handlers only
+            // convert the values.
             if (origin.includes(object.getType().toClass())) {
                 binder.bindOrCreate(
                         annotation.prefix(),
@@ -94,6 +96,7 @@ record BindingUse(
         Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
         if (cause instanceof BindValidationException invalid) {
             return invalid.getValidationErrors().getAllErrors().stream()
+                    // An error with an origin is about a value that a property source has set.
                     .filter(error -> (isExact && hasAllValues) || Origin.from(error) != null)
                     .map(error ->
                             error.getObjectName() + (error instanceof FieldError field ? "." + field.getField() : "")

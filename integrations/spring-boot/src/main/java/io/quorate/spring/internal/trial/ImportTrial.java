@@ -33,7 +33,7 @@ public final class ImportTrial {
     /** The names that were looked up, also those that a source of higher precedence has answered. */
     private final Lookups wanted = new Lookups();
 
-    /** The properties that this import has now, and those of other imports. */
+    /** The properties that this import has in the real environment, and those of other imports. */
     private final Set<String> present = new HashSet<>();
 
     private final Set<String> ofOthers = new HashSet<>();
@@ -71,7 +71,11 @@ public final class ImportTrial {
         findPartsOfSecrets(copy);
     }
 
-    /** Counts problems only if this import causes them, or if another revision of it might rescue the start. */
+    /**
+     * Records the reads and problems of one place. A problem counts if the place reads this revision, or looks up a
+     * property that the import has now. It also counts if it would fail the startup and no other import is involved,
+     * because another revision might then supply the missing value.
+     */
     private void record(PropertyUse use, List<String> found, boolean isReliable) {
         reads.put(use, Set.copyOf(lastReads));
         lastLookups.names().forEach(wanted::add);
@@ -151,10 +155,12 @@ public final class ImportTrial {
         return wanted.find(property);
     }
 
+    /** Returns whether the trial could not try a value without side effects. */
     public boolean isUnchecked(String property) {
         return findings.unchecked().contains(canonical(property));
     }
 
+    /** Returns whether a property belongs to a library's object, which may keep a copy of the old value. */
     public boolean isInLibrary(String property) {
         return findings.inLibrary().contains(canonical(property));
     }

@@ -64,6 +64,7 @@ final class LibraryObjects extends AbstractBindHandler {
             return result;
         }
         hasDropped = true;
+        // The check has not fully tried this value. And a library may keep the old value of its object's property.
         findings.unchecked().add(name);
         if (!name.equals(entered)) {
             findings.inLibrary().add(name);
@@ -99,6 +100,7 @@ final class LibraryObjects extends AbstractBindHandler {
         if (isSimple(raw)) {
             return empty;
         }
+        // The binder reads a single value as a string, and the keys of an unknown structure as a map of strings.
         if (context.getDepth() > 0 && sources(context).anyMatch(each -> each.getConfigurationProperty(name) != null)) {
             return Bindable.of(String.class);
         }

@@ -37,6 +37,7 @@ record PlaceholderUse(
 
     @Override
     public List<String> tryWith(ConfigurableEnvironment environment, Findings findings) {
+        // In the findings, the empty name stands for all properties that this string reads.
         if (type.getResolvableType().toString().contains(Secret.class.getName())) {
             findings.secrets().add(ConfigurationPropertyName.EMPTY);
         }

@@ -58,6 +58,10 @@ import org.springframework.validation.annotation.Validated;
  *
  * <p>The constructor reads the bean definitions at startup, and creates none of these beans. Places that show only
  * later are added while checks run on other threads.
+ *
+ * <p>Each place has a {@link Reader} with three values: the bean that a refresh updates for it, if any; whether a
+ * problem there certainly fails the startup; and whether it follows changes without a restart. A <i>refresh</i> is
+ * Spring Cloud's way to bind a bean again, or to replace it.
  */
 public final class PropertyUses {
 
@@ -194,6 +198,8 @@ public final class PropertyUses {
                     RecordingSource.canonical(annotation.prefix()), beans.containsSingleton(name), Boolean::logicalOr);
             boolean isValueObject = definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT;
             CodeOrigin origin = CodeOrigin.of(type, factory);
+            // Own: the class is the application's, not a library's, so a check may create an object of it. Exact: that
+            // new object is like the bean, because no factory method or injected constructor has set it up.
             boolean isOwn = origin.includes(type);
             boolean isExact = isValueObject || (factory == null && hasDefaultConstructor(type));
             Supplier<Bindable<?>> target = () -> isValueObject
