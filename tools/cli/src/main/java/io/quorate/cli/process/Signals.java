@@ -1,5 +1,7 @@
 package io.quorate.cli.process;
 
+import java.util.function.Function;
+import java.util.HashMap;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.lang.reflect.InvocationHandler;
@@ -59,6 +61,10 @@ public final class Signals implements AutoCloseable {
 
     private final Thread waiting = Thread.currentThread();
     private final Queue<Signal> queue = new ConcurrentLinkedQueue<>();
+
+    /** The handlers that the JVM had before, by the name of their signal. They run the shutdown hooks. */
+    private final Map<String, Object> formerHandlers = new HashMap<>();
+
     private boolean isQueueing;
     private @Nullable Process witness;
 
@@ -69,7 +75,11 @@ public final class Signals implements AutoCloseable {
 
     /** Begins to receive signals. Called by the thread that waits for the lock. */
     public Signals() {
-        NUMBERS.keySet().forEach(name -> handle(name, (proxy, method, arguments) -> receive(name)));
+        for (String name : NUMBERS.keySet()) {
+            InvocationHandler receiver = (proxy, method, arguments) -> receive(name);
+            install(name, type -> Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, receiver))
+                    .ifPresent(former -> formerHandlers.put(name, former));
+        }
     }
 
     /** Returns whether a signal has arrived before there was a command. */
@@ -158,31 +168,28 @@ public final class Signals implements AutoCloseable {
         }
     }
 
-    /** Gives the signals their default action in the operating system, and ends the witness. */
+    /** Returns the signals to the JVM, and ends the witness. */
     @Override
     public synchronized void close() {
-        NUMBERS.keySet().forEach(name -> handle(name, null));
+        formerHandlers.forEach((name, former) -> install(name, type -> former));
         stopWitness();
     }
 
     /**
-     * Sets the handler of a signal, or the default.
+     * Sets the handler of a signal, and returns the former one. The function receives the interface of a handler.
      *
      * <p>The JDK has no other way to learn which signal has arrived than {@code sun.misc.Signal}. By reflection,
      * because the compiler warns of each use, and nothing can suppress that.
      */
-    private static void handle(String name, @Nullable InvocationHandler handler) {
+    private static Optional<Object> install(String name, Function<Class<?>, Object> handler) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> type = Class.forName("sun.misc.SignalHandler");
-            Object target = handler == null
-                    ? type.getField("SIG_DFL").get(null)
-                    : Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
-            signal.getMethod("handle", signal, type)
-                    .invoke(null, signal.getConstructor(String.class).newInstance(name), target);
+            return Optional.ofNullable(signal.getMethod("handle", signal, type)
+                    .invoke(null, signal.getConstructor(String.class).newInstance(name), handler.apply(type)));
         } catch (ReflectiveOperationException e) {
             // Windows has no HUP. Other JVMs may have none of this, and then end without passing a signal on.
-            return;
+            return Optional.empty();
         }
     }
 }
