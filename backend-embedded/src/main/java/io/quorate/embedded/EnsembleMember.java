@@ -25,7 +25,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -272,37 +271,18 @@ public final class EnsembleMember implements AutoCloseable {
         return host;
     }
 
-    /**
-     * Listens for ZooKeeper clients: on the loopback interface if it has a port number there, or else with TLS on the
-     * wanted address.
-     */
     private void openZooKeeperPort(String wanted) {
-        OptionalInt loopback = config.zooKeeperPort();
         PortSettings settings = config.zooKeeperOptions().settings();
-        try {
-            PortServer opened = loopback.isPresent()
-                    ? PortServer.open(host, settings, List.of(loopback.getAsInt()), random)
-                    : PortServer.openSecured(
-                            host,
-                            settings,
-                            PeerAddress.parse(wanted).toBind(),
-                            trust.security::engineForClient,
-                            random);
-            zooKeeperPort = opened;
-            log.info(
-                    "member {} listens for ZooKeeper clients on {}",
-                    config.id(),
-                    ZooKeeperPort.connectString(opened.addresses()));
-            if (loopback.isEmpty() && settings.access().admitsNoTlsClient()) {
-                log.warn(
-                        "member {} lets no ZooKeeper client use any node: set zookeeper.open.paths or zookeeper.trusted.subjects",
-                        config.id());
-            }
-        } catch (IOException e) {
-            throw new BackendUnavailableException(
-                    "member " + config.id() + " cannot listen for ZooKeeper clients on " + wanted + ": "
-                            + e.getMessage() + "; end the process that uses the port, or configure another one",
-                    e);
+        PortServer opened = ZooKeeperPort.listen(config, settings, wanted, host, trust, random);
+        zooKeeperPort = opened;
+        log.info(
+                "member {} listens for ZooKeeper clients on {}",
+                config.id(),
+                ZooKeeperPort.connectString(opened.addresses()));
+        if (config.zooKeeperPort().isEmpty() && settings.access().admitsNoTlsClient()) {
+            log.warn(
+                    "member {} lets no ZooKeeper client use any node: set zookeeper.open.paths or zookeeper.trusted.subjects",
+                    config.id());
         }
     }
 

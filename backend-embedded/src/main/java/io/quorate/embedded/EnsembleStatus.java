@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * Supervises an {@link EmbeddedEnsemble}, whose members all run in one process. It publishes their status, and decides
  * when the ensemble has started: when a write would succeed. The ensemble's loop updates it, and any thread reads it.
  */
-final class EnsembleStatus extends Host.Supervisor {
+final class EnsembleStatus extends Supervisor {
 
     private final EnsembleOptions options;
 

@@ -65,28 +65,6 @@ final class Host implements ServedEnsemble {
     private static final Duration LOOP_LIMIT = Duration.ofSeconds(30);
     private static final long RELEASE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** Observes the members of a host. The loop calls the methods that take members. */
-    abstract static class Supervisor {
-
-        /** Completes when the host has started, or with the reason why it cannot. */
-        final CompletableFuture<Void> started = new CompletableFuture<>();
-
-        /** The requests of this process to change the members of the ensemble. */
-        final ChangeRequests changes = new ChangeRequests();
-
-        /** Called after each round of work for as long as it returns true. */
-        abstract boolean onRound(List<Member> running);
-
-        /**
-         * Updates the published status. Called on each tick, and when a member has started or ended. The list is empty
-         * when no member runs any more; the thread that closes the host may be the caller then.
-         */
-        abstract void update(List<Member> running);
-
-        /** Returns the known state of the ensemble. Called by any thread. */
-        abstract BackendView describe();
-    }
-
     private final Logger log;
     private final String name;
     private final String address;

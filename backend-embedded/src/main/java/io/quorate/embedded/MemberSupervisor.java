@@ -35,7 +35,7 @@ import org.slf4j.Logger;
  * new cluster from one directory, that cluster has a later <i>generation</i>, which the old members learn from a member
  * of the new cluster.
  */
-final class MemberSupervisor extends Host.Supervisor {
+final class MemberSupervisor extends Supervisor {
 
     private static final Logger log = EscapingLogger.of(EnsembleMember.class);
 

@@ -1,12 +1,16 @@
 package io.quorate.embedded;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Incubating;
 import io.quorate.embedded.transport.PeerAddress;
 import io.quorate.embedded.zookeeper.PortServer;
+import io.quorate.embedded.zookeeper.PortSettings;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
@@ -39,6 +43,35 @@ public final class ZooKeeperPort implements AutoCloseable {
     ZooKeeperPort(PortServer server, Consumer<ZooKeeperPort> onClose) {
         this.server = server;
         this.onClose = onClose;
+    }
+
+    /**
+     * Listens for the ZooKeeper clients of one member: on the loopback interface if it has a port number there, or else
+     * with TLS on the wanted address.
+     */
+    static PortServer listen(
+            MemberOptions config,
+            PortSettings settings,
+            String wanted,
+            Host host,
+            PeerTrust trust,
+            RandomGenerator random) {
+        OptionalInt loopback = config.zooKeeperPort();
+        try {
+            return loopback.isPresent()
+                    ? PortServer.open(host, settings, List.of(loopback.getAsInt()), random)
+                    : PortServer.openSecured(
+                            host,
+                            settings,
+                            PeerAddress.parse(wanted).toBind(),
+                            trust.security::engineForClient,
+                            random);
+        } catch (IOException e) {
+            throw new BackendUnavailableException(
+                    "member " + config.id() + " cannot listen for ZooKeeper clients on " + wanted + ": "
+                            + e.getMessage() + "; end the process that uses the port, or configure another one",
+                    e);
+        }
     }
 
     /**

@@ -48,10 +48,12 @@ final class AddressChecks {
     /** The key that each member showed at its own address. A caller with this key needs no further probe. */
     private final Map<Integer, PublicKey> confirmedKeys = new ConcurrentHashMap<>();
     private final Map<Integer, Checked> checked = new ConcurrentSkipListMap<>();
+    private long nextCheck;
 
     AddressChecks(TcpSettings settings, TcpNetwork network) {
         this.settings = settings;
         this.network = network;
+        this.nextCheck = settings.now();
     }
 
     // ---- certificates
@@ -171,8 +173,16 @@ final class AddressChecks {
 
     // ---- the recorded addresses
 
+    /** Starts the periodic checks if they are due. Only the accepting thread calls this. */
+    void startIfDue(long now) {
+        if (now - nextCheck >= 0) {
+            nextCheck = now + settings.silence().toNanos();
+            startChecks();
+        }
+    }
+
     /** Checks the unconfirmed addresses on another thread, unless one still does. */
-    void startChecks() {
+    private void startChecks() {
         Map<Integer, PeerAddress> unconfirmed = unconfirmed();
         if (!unconfirmed.isEmpty() && network.threads.count("addresses") == 0) {
             network.threads.start("addresses", () -> unconfirmed.forEach(this::check));

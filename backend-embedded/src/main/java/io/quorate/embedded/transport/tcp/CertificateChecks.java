@@ -13,21 +13,33 @@ final class CertificateChecks {
 
     private static final Logger log = EscapingLogger.of(TcpNetwork.class);
 
+    private static final int SILENCES_PER_CHECK = 3;
+
     private final TcpSettings settings;
     private final TcpNetwork network;
     private volatile Optional<String> alert = Optional.empty();
+    private long nextCheck;
 
     CertificateChecks(TcpSettings settings, TcpNetwork network) {
         this.settings = settings;
         this.network = network;
+        this.nextCheck = settings.now();
     }
 
     Optional<String> alert() {
         return alert;
     }
 
+    /** Starts a check on a thread of its own if one is due. Only the accepting thread calls this. */
+    void startIfDue(long now) {
+        if (settings.security().key() == null && now - nextCheck >= 0) {
+            nextCheck = now + SILENCES_PER_CHECK * settings.silence().toNanos();
+            network.threads.start("certificates", this::check);
+        }
+    }
+
     /** Checks the certificates. Blocks for a few seconds for each member at most. */
-    void check() {
+    private void check() {
         if (settings.security().alert().isPresent()) {
             // A connection outlasts a renewal, so the others may already have new certificates.
             settings.members().all().keySet().stream()

@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,9 +54,7 @@ public final class TcpNetwork implements Network, Closeable {
     private static final int SWEEP_MILLIS = 100;
     private static final int MAX_SWEEP_MILLIS = 1_000;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final int SILENCES_PER_CERTIFICATE_CHECK = 3;
     private static final long CLOSE_MILLIS = 2_000;
-    private static final long NAME_CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final TcpSettings settings;
     private final Handshake handshake;
@@ -74,9 +71,7 @@ public final class TcpNetwork implements Network, Closeable {
     private final AtomicLong refused = new AtomicLong();
     private final AtomicLong lastWarning;
     private final CertificateChecks certificates;
-    private long nextCertificateCheck;
-    private long nextNameCheck;
-    private long nextAddressCheck;
+    private final NameLookups names;
     private long lastSweep;
     private int sweepMillis = SWEEP_MILLIS;
     /** Set while this member decides whether to begin a new cluster. */
@@ -105,12 +100,10 @@ public final class TcpNetwork implements Network, Closeable {
                 TcpSettings.STRANGER_RATE, TcpSettings.ALL_STRANGERS_RATE, TcpSettings.MEMBER_RATE, settings.now());
         this.greeted = new PendingHandshakes(TcpSettings.MAX_HANDSHAKES);
         this.dialer = new Dialer(settings, handshake, reasons, rate::trust);
-        this.nextCertificateCheck = settings.now();
-        this.nextNameCheck = settings.now();
-        this.nextAddressCheck = settings.now();
         this.notices = new UnknownPeers(settings);
         this.addresses = new AddressChecks(settings, this);
         this.certificates = new CertificateChecks(settings, this);
+        this.names = new NameLookups(settings, threads, rate);
         this.lastSweep = settings.now();
         this.lastWarning = new AtomicLong(settings.now() - TimeUnit.DAYS.toNanos(1));
     }
@@ -274,19 +267,9 @@ public final class TcpNetwork implements Network, Closeable {
             startDialling();
             GenerationProbes.start(this, settings.members().generation().takeClaimants());
             long now = settings.now();
-            if (now - nextNameCheck >= 0) {
-                nextNameCheck = now + NAME_CHECK_NANOS;
-                lookUpNames();
-            }
-            if (now - nextAddressCheck >= 0) {
-                nextAddressCheck = now + settings.silence().toNanos();
-                addresses.startChecks();
-            }
-            if (settings.security().key() == null && now - nextCertificateCheck >= 0) {
-                nextCertificateCheck = now
-                        + SILENCES_PER_CERTIFICATE_CHECK * settings.silence().toNanos();
-                threads.start("certificates", certificates::check);
-            }
+            names.startIfDue(now);
+            addresses.startIfDue(now);
+            certificates.startIfDue(now);
         } catch (RuntimeException | Error e) {
             onAcceptFailure(e);
         }
@@ -300,24 +283,6 @@ public final class TcpNetwork implements Network, Closeable {
         TcpTransport present = transport;
         if (present != null) {
             present.closeSilent(nanos);
-        }
-    }
-
-    /** Resolves the members' names, so that those that this one never dials also get a member's rate limit. */
-    private void lookUpNames() {
-        List<PeerAddress> names = settings.members().all().values().stream()
-                .filter(member -> member.literal().isEmpty())
-                .toList();
-        if (!names.isEmpty() && threads.count("names") == 0) {
-            threads.start("names", () -> names.forEach(this::trust));
-        }
-    }
-
-    private void trust(PeerAddress member) {
-        try {
-            member.resolve().forEach(rate::trust);
-        } catch (UnknownHostException e) {
-            log.debug("member {} does not know the address of {} yet", settings.member(), member, e);
         }
     }
 
