@@ -1,5 +1,7 @@
 package io.quorate.embedded;
 
+import static io.quorate.embedded.TestCertificates.key;
+import static io.quorate.embedded.TestCertificates.withSecurity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,149 +12,46 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.embedded.session.Environment;
-import io.quorate.embedded.transport.PeerAddress;
 import io.quorate.embedded.transport.security.PeerCertificate;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.support.Full;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that know each other by certificates. */
 @Timeout(180)
 @Full
 class TlsMembersTest {
 
-    private static final String PASSWORD = "changeit";
     private static final Duration QUICK = Duration.ofMillis(200);
 
-    @TempDir
-    private static Path certificates = Path.of("set by JUnit");
+    @SuppressWarnings("NullAway.Init")
+    private static TestCertificates certificates;
 
     @TempDir
     private Path directory = Path.of("set by JUnit");
 
-    /** Certificates that sign themselves: what is trusted is the list of all of them but the stranger's. */
     @BeforeAll
-    static void makeCertificates() throws Exception {
-        StringBuilder trusted = new StringBuilder();
-        for (String name : new String[] {"member-1", "member-2", "member-3", "newer-3", "stranger"}) {
-            String subject = name.equals("stranger") || name.equals("newer-3") ? "member-3" : name;
-            String certificate = make(name, subject);
-            if (!name.equals("stranger")) {
-                trusted.append(certificate);
-            }
-        }
-        // Some editors save a file with a byte order mark.
-        Files.writeString(certificates.resolve("trusted.pem"), "\uFEFF" + trusted);
-        Files.writeString(certificates.resolve("authorities.pem"), make("authority", "authority", 365));
-    }
-
-    private static String make(String name, String subject) throws Exception {
-        return make(name, subject, 2);
-    }
-
-    private static String make(String name, String subject, int days) throws Exception {
-        Path store = certificates.resolve(name + ".p12");
-        keytool(
-                store,
-                "-genkeypair",
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=" + subject + ",O=Quorate",
-                "-ext",
-                "san=dns:" + subject + ".example",
-                "-ext",
-                "bc:c",
-                "-validity",
-                Integer.toString(days));
-        KeyStore keys = KeyStore.getInstance("PKCS12");
-        try (InputStream input = Files.newInputStream(store)) {
-            keys.load(input, PASSWORD.toCharArray());
-        }
-        String certificate = pem("CERTIFICATE", keys.getCertificate("own").getEncoded());
-        Files.writeString(certificates.resolve(name + ".pem"), certificate);
-        key(
-                certificates.resolve(name + ".key"),
-                pem("PRIVATE KEY", keys.getKey("own", PASSWORD.toCharArray()).getEncoded()));
-        return certificate;
-    }
-
-    /** Runs the JDK's tool on the one key of a store, and returns what it prints. */
-    private static String keytool(Path store, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-J-XX:TieredStopAtLevel=1",
-                "-J-XX:+UseSerialGC"));
-        command.addAll(List.of(arguments));
-        command.addAll(List.of("-alias", "own", "-keystore", store.toString(), "-storepass", PASSWORD));
-        Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(keytool.waitFor()).as(said).isZero();
-        return said;
-    }
-
-    /** Returns a member's certificate as an authority signs it. */
-    private static Path signed(String name, String authority, String... more) throws Exception {
-        Path request = certificates.resolve(name + ".csr");
-        if (!Files.exists(request)) {
-            keytool(certificates.resolve(name + ".p12"), "-certreq", "-file", request.toString());
-        }
-        List<String> arguments = new ArrayList<>(List.of("-gencert", "-infile", request.toString(), "-rfc"));
-        arguments.addAll(List.of("-ext", "san=dns:" + name + ".example"));
-        arguments.addAll(List.of(more));
-        if (!arguments.contains("-validity")) {
-            arguments.addAll(List.of("-validity", "2"));
-        }
-        String certificate = keytool(certificates.resolve(authority + ".p12"), arguments.toArray(new String[0]));
-        return Files.writeString(certificates.resolve(name + "-signed.pem"), certificate);
-    }
-
-    private static Path key(Path file, String text) throws IOException {
-        Files.writeString(file, text);
-        if (Files.getFileStore(file).supportsFileAttributeView(PosixFileAttributeView.class)) {
-            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        }
-        return file;
-    }
-
-    private static String pem(String what, byte[] bytes) {
-        return "-----BEGIN " + what + "-----\n"
-                + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes) + "\n-----END " + what
-                + "-----\n";
+    static void makeCertificates(@TempDir Path files) throws Exception {
+        certificates = new TestCertificates(files);
     }
 
     private static MemberSecurity tls(Path certificate, Path key) {
@@ -182,15 +81,7 @@ class TlsMembersTest {
     }
 
     private static MemberOptions secured(MemberOptions config, Path certificate, Path key) {
-        return secured(config, tls(certificate, key));
-    }
-
-    private static MemberOptions secured(MemberOptions config, MemberSecurity security) {
-        return MemberOptions.builder(config.cluster(), config.id(), config.members(), config.directory(), security)
-                .electionTimeout(config.electionTimeout())
-                .connectionTimeout(config.connectionTimeout())
-                .bootstrap(true)
-                .build();
+        return withSecurity(config, tls(certificate, key));
     }
 
     private static void put(EnsembleMember member, String key) throws Exception {
@@ -214,7 +105,7 @@ class TlsMembersTest {
             for (int id = 1; id <= 3; id++) {
                 String name = "member-" + id;
                 Path key = certificates.resolve(name + ".key");
-                trio.start(secured(trio.config(id), tls(signed(name, "authority"), key, trusted)));
+                trio.start(withSecurity(trio.config(id), tls(certificates.signed(name, "authority"), key, trusted)));
             }
             trio.awaitServing();
             put(trio.member(2), "/signed");
@@ -237,7 +128,7 @@ class TlsMembersTest {
                 trio.awaitVoting();
                 trio.stop(3);
                 long before = trio.member(1).refusedConnections();
-                EnsembleMember third = trio.start(secured(trio.config(3), outsider.getValue()));
+                EnsembleMember third = trio.start(withSecurity(trio.config(3), outsider.getValue()));
                 await().atMost(MemberTrio.LIMIT).until(() -> trio.member(1).refusedConnections() >= before + 3);
                 assertThat(third.awaitServing(Duration.ZERO)).isFalse();
                 put(trio.member(1), "/without-it");
@@ -297,173 +188,12 @@ class TlsMembersTest {
 
     @Test
     void certificateForClientsOnlyFitsNoMember() throws Exception {
-        try (InputStream input = Files.newInputStream(signed("member-2", "authority", "-ext", "eku=clientAuth"))) {
+        try (InputStream input =
+                Files.newInputStream(certificates.signed("member-2", "authority", "-ext", "eku=clientAuth"))) {
             X509Certificate client =
                     (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(input);
             assertThat(PeerCertificate.of(client).names()).contains("member-2.example");
             assertThat(PeerCertificate.of(client).fits("member-2.example")).isFalse();
-        }
-    }
-
-    private static SSLSocket zooKeeperClient(EnsembleMember member, String name) throws Exception {
-        PeerAddress address = PeerAddress.parse(member.zooKeeperAddress().orElseThrow());
-        return zooKeeperClient(new Socket(InetAddress.getLoopbackAddress(), address.port()), name, true);
-    }
-
-    private static SSLSocket zooKeeperClient(Socket connection, String name, boolean closesConnection)
-            throws Exception {
-        KeyStore keys = KeyStore.getInstance("PKCS12");
-        try (InputStream input = Files.newInputStream(certificates.resolve(name + ".p12"))) {
-            keys.load(input, PASSWORD.toCharArray());
-        }
-        KeyManagerFactory own = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        own.init(keys, PASSWORD.toCharArray());
-        KeyStore members = KeyStore.getInstance("PKCS12");
-        members.load(null, null);
-        try (InputStream input = Files.newInputStream(certificates.resolve("member-1.pem"))) {
-            members.setCertificateEntry(
-                    "member", CertificateFactory.getInstance("X.509").generateCertificate(input));
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(members);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(own.getKeyManagers(), trust.getTrustManagers(), null);
-        connection.setSoTimeout((int) MemberTrio.LIMIT.toMillis());
-        return (SSLSocket) context.getSocketFactory()
-                .createSocket(connection, "127.0.0.1", connection.getPort(), closesConnection);
-    }
-
-    private static String exchange(SSLSocket socket, byte[] request) throws IOException {
-        socket.getOutputStream().write(request);
-        DataInputStream input = new DataInputStream(socket.getInputStream());
-        return new String(input.readNBytes(input.readInt()), StandardCharsets.ISO_8859_1);
-    }
-
-    private static EnsembleMember startWithZooKeeperPort(MemberTrio trio) throws Exception {
-        MemberSecurity security = new MemberSecurity.MutualTls(
-                certificates.resolve("member-1.pem"),
-                certificates.resolve("member-1.key"),
-                certificates.resolve("trusted.pem"),
-                Map.of(1, "member-1.example"));
-        EnsembleMember member = trio.start(secured(trio.config(1), security).toBuilder()
-                .zooKeeperTlsAddress("0.0.0.0:0")
-                .zooKeeperOptions(
-                        ZooKeeperPortOptions.builder().openPaths(List.of("/a")).build())
-                .build());
-        trio.awaitServing();
-        return member;
-    }
-
-    private static byte[] connectRequest() {
-        return ByteBuffer.allocate(48)
-                .putInt(44)
-                .putInt(16, 60_000)
-                .putInt(28, 16)
-                .array();
-    }
-
-    @Test
-    void zooKeeperClientIsKnownByItsCertificate() throws Exception {
-        try (MemberTrio trio = new MemberTrio(directory, 1)) {
-            EnsembleMember member = startWithZooKeeperPort(trio);
-            byte[] connect = connectRequest();
-            ByteBuffer whoAmI = ByteBuffer.allocate(12).putInt(8).putInt(1).putInt(107);
-            try (SSLSocket socket = zooKeeperClient(member, "member-2")) {
-                assertThat(exchange(socket, connect)).hasSize(36);
-                assertThat(exchange(socket, whoAmI.array())).contains("127.0.0.1", "x509", "CN=member-2,O=Quorate");
-                // More than one packet of TLS in each direction.
-                byte[] value = new byte[100_000];
-                ByteBuffer create = ByteBuffer.allocate(4 + 8 + 6 + 4 + value.length + 31 + 4)
-                        .putInt(8 + 6 + 4 + value.length + 31 + 4)
-                        .putInt(2)
-                        .putInt(1)
-                        .putInt(2)
-                        .put("/a".getBytes(StandardCharsets.US_ASCII))
-                        .putInt(value.length)
-                        .put(value)
-                        .putInt(1)
-                        .putInt(31)
-                        .putInt(5)
-                        .put("world".getBytes(StandardCharsets.US_ASCII))
-                        .putInt(6)
-                        .put("anyone".getBytes(StandardCharsets.US_ASCII));
-                assertThat(exchange(socket, create.array())).endsWith("/a");
-                ByteBuffer get = ByteBuffer.allocate(19)
-                        .putInt(15)
-                        .putInt(3)
-                        .putInt(4)
-                        .putInt(2)
-                        .put((byte) '/')
-                        .put((byte) 'a');
-                assertThat(exchange(socket, get.array())).hasSizeGreaterThan(value.length);
-            }
-            try (SSLSocket socket = zooKeeperClient(member, "member-2")) {
-                ByteBuffer unknown = ByteBuffer.allocate(48).put(connect).putLong(20, 1L << 40);
-                assertThat(exchange(socket, unknown.array()))
-                        .as("the last message")
-                        .hasSize(36);
-                assertThat(socket.getInputStream().read()).isEqualTo(-1);
-            }
-            try (SSLSocket socket = zooKeeperClient(member, "stranger")) {
-                assertThatThrownBy(() -> exchange(socket, connect)).isInstanceOf(IOException.class);
-            }
-        }
-    }
-
-    /** TLS 1.2 cannot close one direction alone, so that client gets no answer. */
-    @ParameterizedTest
-    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-    void connectionEndsIfAClientEndsItsTlsStreamBeforeItsWordIsAnswered(String protocol) throws Exception {
-        try (MemberTrio trio = new MemberTrio(directory, 1)) {
-            EnsembleMember member = startWithZooKeeperPort(trio);
-            PeerAddress address = PeerAddress.parse(member.zooKeeperAddress().orElseThrow());
-            try (Socket connection = new Socket(InetAddress.getLoopbackAddress(), address.port());
-                    SSLSocket secured = zooKeeperClient(connection, "member-2", false)) {
-                secured.setEnabledProtocols(new String[] {protocol});
-                secured.startHandshake();
-                member.host().setPaused(1, true);
-                secured.getOutputStream().write("ruok".getBytes(StandardCharsets.US_ASCII));
-                secured.shutdownOutput();
-                // The port's thread has read both once it has done two more handshakes.
-                for (int i = 0; i < 2; i++) {
-                    try (Socket other = new Socket(InetAddress.getLoopbackAddress(), address.port())) {
-                        zooKeeperClient(other, "member-2", false).startHandshake();
-                    }
-                }
-                member.host().setPaused(1, false);
-
-                byte[] answer = secured.getInputStream().readAllBytes();
-
-                assertThat(answer).asString().isEqualTo(protocol.equals("TLSv1.3") ? "imok" : "");
-                // The connection ends below TLS, too.
-                connection.getInputStream().readAllBytes();
-            }
-        }
-    }
-
-    @Test
-    void zooKeeperClientThatEndsItsTlsStreamIsDisconnected() throws Exception {
-        try (MemberTrio trio = new MemberTrio(directory, 1)) {
-            EnsembleMember member = startWithZooKeeperPort(trio);
-            PeerAddress address = PeerAddress.parse(member.zooKeeperAddress().orElseThrow());
-            try (Socket connection = new Socket(InetAddress.getLoopbackAddress(), address.port());
-                    SSLSocket secured = zooKeeperClient(connection, "member-2", false)) {
-                assertThat(exchange(secured, connectRequest())).hasSize(36);
-                secured.shutdownOutput();
-                connection.setSoTimeout(10_000);
-                assertThat(connection.getInputStream().readAllBytes()).hasSizeLessThan(1_000);
-            }
-        }
-    }
-
-    @Test
-    void memberWithoutCertificatesDoesNotListenForClientsOfOtherMachines() throws Exception {
-        try (MemberTrio trio = new MemberTrio(directory, 1)) {
-            assertThatThrownBy(() -> trio.config(1).toBuilder()
-                            .zooKeeperTlsAddress("0.0.0.0:2281")
-                            .build())
-                    .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("need TLS: configure certificates");
         }
     }
 
@@ -479,7 +209,7 @@ class TlsMembersTest {
                         .bootstrap(false)
                         .build());
             }
-            EnsembleMember third = trio.start(secured(trio.config(3), tls(own, key)).toBuilder()
+            EnsembleMember third = trio.start(withSecurity(trio.config(3), tls(own, key)).toBuilder()
                     .bootstrap(false)
                     .build());
             await().atMost(MemberTrio.LIMIT).until(() -> trio.member(1).refusedConnections() >= 2);
@@ -522,17 +252,19 @@ class TlsMembersTest {
 
     @Test
     void alertsNameTheCertificatesThatExpireAndEndWithThem() throws Exception {
-        String authority = make("old-authority", "old-authority", 160);
+        String authority = certificates.make("old-authority", "old-authority", 160);
         Path trusted = Files.writeString(certificates.resolve("old-authorities.pem"), authority);
         ShiftedClock clock = new ShiftedClock();
         try (MemberTrio trio = new MemberTrio(directory, 3)) {
             for (int id = 1; id <= 3; id++) {
                 String name = "member-" + id;
                 Path certificate = directory.resolve(name + ".pem");
-                Files.copy(signed(name, "old-authority", "-validity", Integer.toString(200 + id)), certificate);
+                Files.copy(
+                        certificates.signed(name, "old-authority", "-validity", Integer.toString(200 + id)),
+                        certificate);
                 MemberSecurity security = tls(certificate, certificates.resolve(name + ".key"), trusted);
                 trio.start(
-                        secured(trio.config(id), security).toBuilder()
+                        withSecurity(trio.config(id), security).toBuilder()
                                 .electionTimeout(QUICK)
                                 .build(),
                         clock);
@@ -556,7 +288,7 @@ class TlsMembersTest {
             // The others hear of a new certificate although their connections last.
             clock.shift(172);
             Files.copy(
-                    signed("member-1", "old-authority", "-validity", "300"),
+                    certificates.signed("member-1", "old-authority", "-validity", "300"),
                     directory.resolve("member-1.pem"),
                     StandardCopyOption.REPLACE_EXISTING);
             for (EnsembleMember member : trio.members()) {
@@ -574,21 +306,23 @@ class TlsMembersTest {
     void expiredCertificateIsNamedByBothSidesUntilItIsReplaced() throws Exception {
         Path trusted = certificates.resolve("authorities.pem");
         Path own = directory.resolve("expired.pem");
-        Files.copy(signed("member-3", "authority", "-startdate", "-10d", "-validity", "9"), own);
+        Files.copy(certificates.signed("member-3", "authority", "-startdate", "-10d", "-validity", "9"), own);
         ShiftedClock late = new ShiftedClock();
         late.shift(-5);
         try (MemberTrio trio = new MemberTrio(directory, 3)) {
             for (int id = 1; id <= 2; id++) {
                 String name = "member-" + id;
                 MemberSecurity security = tls(
-                        signed(name, "authority", "-validity", "300"), certificates.resolve(name + ".key"), trusted);
-                trio.start(secured(trio.config(id), security).toBuilder()
+                        certificates.signed(name, "authority", "-validity", "300"),
+                        certificates.resolve(name + ".key"),
+                        trusted);
+                trio.start(withSecurity(trio.config(id), security).toBuilder()
                         .bootstrap(false)
                         .electionTimeout(QUICK)
                         .build());
             }
             EnsembleMember third = trio.start(
-                    secured(trio.config(3), tls(own, certificates.resolve("member-3.key"), trusted)).toBuilder()
+                    withSecurity(trio.config(3), tls(own, certificates.resolve("member-3.key"), trusted)).toBuilder()
                             .bootstrap(false)
                             .electionTimeout(QUICK)
                             .build(),
@@ -598,7 +332,10 @@ class TlsMembersTest {
             trio.members().forEach(member -> awaitAlert(member, expired));
             awaitAlert(third, "cannot connect to member 1: " + expired);
 
-            Files.copy(signed("member-3", "authority", "-validity", "300"), own, StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(
+                    certificates.signed("member-3", "authority", "-validity", "300"),
+                    own,
+                    StandardCopyOption.REPLACE_EXISTING);
             for (EnsembleMember member : trio.members()) {
                 await().atMost(MemberTrio.LIMIT)
                         .untilAsserted(() ->
@@ -651,15 +388,19 @@ class TlsMembersTest {
                 tls(certificates.resolve("member-2.pem"), certificates.resolve("member-2.key")),
                 "member-2.example",
                 "not to member 3, which is member-3.example");
-        assertRefused(config, tls(signed("member-3", "authority", "-startdate", "-3d"), key, trusted), "valid now");
         assertRefused(
                 config,
-                tls(signed("member-3", "authority", "-ext", "eku=serverAuth"), key, trusted),
+                tls(certificates.signed("member-3", "authority", "-startdate", "-3d"), key, trusted),
+                "valid now");
+        assertRefused(
+                config,
+                tls(certificates.signed("member-3", "authority", "-ext", "eku=serverAuth"), key, trusted),
                 "not for both servers and clients");
     }
 
     private static void assertRefused(MemberOptions config, MemberSecurity security, String... why) {
-        assertThatThrownBy(() -> EnsembleMember.of(secured(config, security)).start())
+        assertThatThrownBy(
+                        () -> EnsembleMember.of(withSecurity(config, security)).start())
                 .isInstanceOf(BackendUnavailableException.class)
                 .hasMessageContainingAll(why);
     }

@@ -1,11 +1,14 @@
 package io.quorate.embedded.member;
 
+import io.quorate.embedded.log.RecoveryReport;
 import io.quorate.embedded.zab.DurableState;
 import io.quorate.embedded.zab.EpochPromise;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data that a member's disk must hold after a power cut. It changes when a storage operation has returned, and a
@@ -94,6 +97,38 @@ public final class RecordedImage {
             base = newBase;
         }
         snapshot = newSnapshot;
+    }
+
+    /**
+     * Fails if a recovery has lost data of this image.
+     *
+     * @param change the change that was under way when the last run ended, or {@code null}
+     * @param lost creates the failure from a description of the loss
+     */
+    void compareWith(
+            DurableRecovery.Found opened,
+            MemberStore.Recovered recovered,
+            SteppedStore.@Nullable Interrupted change,
+            Function<String, RuntimeException> lost) {
+        EpochPromise found = recovered.state().promise();
+        if (opened.storage().report().outcome() == RecoveryReport.Outcome.QUARANTINED || !found.voter()) {
+            return;
+        }
+        if (found.epoch() < promise.epoch()) {
+            throw lost.apply("promise " + promise + ", found " + found);
+        }
+        LogPoint installed = change == null ? null : change.installed();
+        if (installed != null && recovered.state().snapshot().index() == installed.index()) {
+            return;
+        }
+        long through = change == null ? end().index() : Math.min(change.keptThrough(), end().index());
+        LogPoint last = recovered.state().history().end();
+        if (last.index() < through
+                || (through > base.index()
+                        && through >= opened.storage().log().firstIndex() - 1
+                        && opened.storage().log().pointAt(through).hash() != hashAt(through))) {
+            throw lost.apply("log up to " + end() + ", found one up to " + last);
+        }
     }
 
     void recovered(DurableState found, List<LogRecord> after) {

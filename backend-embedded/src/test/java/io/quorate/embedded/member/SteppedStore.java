@@ -405,7 +405,7 @@ public final class SteppedStore implements MemberStore {
                 return;
             }
             LogPoint snapshot = recovered.state().snapshot();
-            compareWithImage(opened, recovered);
+            image.compareWith(opened, recovered, interrupted, surroundings::lost);
             image.recovered(recovered.state(), recovered.records());
             surroundings.onRecovered(opened.storage().report(), snapshot, recovered.records());
             member().recovered(mutated(recovered));
@@ -500,31 +500,6 @@ public final class SteppedStore implements MemberStore {
             return;
         }
         surroundings.onDiskChanged();
-    }
-
-    private void compareWithImage(DurableRecovery.Found opened, Recovered recovered) {
-        EpochPromise promise = recovered.state().promise();
-        if (opened.storage().report().outcome() == RecoveryReport.Outcome.QUARANTINED || !promise.voter()) {
-            return;
-        }
-        if (promise.epoch() < image.promise().epoch()) {
-            throw surroundings.lost("promise " + image.promise() + ", found " + promise);
-        }
-        Interrupted change = interrupted;
-        LogPoint installed = change == null ? null : change.installed();
-        if (installed != null && recovered.state().snapshot().index() == installed.index()) {
-            return;
-        }
-        long through = change == null
-                ? image.end().index()
-                : Math.min(change.keptThrough(), image.end().index());
-        LogPoint end = recovered.state().history().end();
-        if (end.index() < through
-                || (through > image.base().index()
-                        && through >= opened.storage().log().firstIndex() - 1
-                        && opened.storage().log().pointAt(through).hash() != image.hashAt(through))) {
-            throw surroundings.lost("log up to " + image.end() + ", found one up to " + end);
-        }
     }
 
     // ---- faults

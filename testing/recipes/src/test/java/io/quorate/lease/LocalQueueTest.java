@@ -8,7 +8,6 @@ import io.quorate.SessionExpiredException;
 import io.quorate.client.ScriptedSession;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.WatchBatch;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests when a ticket is granted and which tickets are watched meanwhile, one interleaving at a time. */
+/** Tests when a ticket is granted, one interleaving at a time. */
 final class LocalQueueTest extends ScriptedQueues {
 
     @Test
@@ -72,68 +71,6 @@ final class LocalQueueTest extends ScriptedQueues {
         assertThat(session.isWatched(QUEUE, 0))
                 .as("the watch is asked for, and has not reported anything yet")
                 .isTrue();
-    }
-
-    @Test
-    void ticketThatIsReleasedAtOnceIsNeverWatched() {
-        Recorder own = join(QUEUE);
-        session.ticket(0, QUEUE, 0);
-
-        CompletableFuture<Void> given = owned.get(0).closeAsync();
-        session.answerDequeues();
-        session.runTimers();
-
-        assertThat(own.events).containsExactly("granted");
-        assertThat(given).isCompleted();
-        assertThat(session.watched).isEmpty();
-        assertThat(live.sizeOf(QUEUE)).isZero();
-    }
-
-    @Test
-    void ticketIsNotWatchedOnTheTimerOfAnEarlierOne() {
-        join(QUEUE);
-        session.ticket(0, QUEUE, 0);
-        CompletableFuture<Void> given = owned.get(0).closeAsync();
-        session.answerDequeues();
-        join(QUEUE);
-        session.ticket(1, QUEUE, 1);
-
-        session.runTimers();
-        assertThat(session.watched).as("it is new").isEmpty();
-
-        session.runTimers();
-        assertThat(session.isWatched(QUEUE, 1)).isTrue();
-        assertThat(given).isCompleted();
-    }
-
-    @Test
-    void waitingTicketDoesNotInheritTheShortDelayOfAReleasedOne() {
-        join(QUEUE);
-        session.ticket(0, QUEUE, 0);
-        assertThat(session.delays).contains(Duration.ofMillis(10));
-        CompletableFuture<Void> given = owned.get(0).closeAsync();
-        session.answerDequeues();
-        join(QUEUE);
-        session.ticket(1, QUEUE, 3, 1, 2);
-
-        session.runTimers();
-
-        assertThat(given).isCompleted();
-        assertThat(session.isWatched(QUEUE, 3)).isFalse();
-        assertThat(session.delays).endsWith(Duration.ofMillis(100)).containsOnlyOnce(Duration.ofMillis(10));
-    }
-
-    @Test
-    void waitingTicketIsWatchedBeforeItsBlocker() {
-        Recorder own = join(QUEUE);
-        session.ticket(0, QUEUE, 1, 0);
-
-        assertThat(own.events).containsExactly("waits");
-        assertThat(session.watched.keySet())
-                .as("a ticket that was deleted is reported before its grant")
-                .containsExactly(
-                        ScriptedSession.place(QUEUE, 1).key(),
-                        ScriptedSession.place(QUEUE, 0).key());
     }
 
     @Test
@@ -197,18 +134,6 @@ final class LocalQueueTest extends ScriptedQueues {
     }
 
     @Test
-    void ticketThatIsReadAnywayIsNotWatchedForAWhile() {
-        Recorder own = joinsBehindTwoOthers();
-        assertThat(session.isWatched(QUEUE, 2)).isFalse();
-
-        session.gone(QUEUE, 1);
-        session.listed(0, QUEUE, 2);
-
-        assertThat(own.events).containsExactly("waits", "granted");
-        assertThat(session.isWatched(QUEUE, 2)).isFalse();
-    }
-
-    @Test
     void ticketIsGrantedWithoutAReadingIfTheBackendSaysThatItIsTheFirst() {
         Recorder own = joinsBehindTwoOthers();
         session.gone(QUEUE, 1, 2);
@@ -250,16 +175,6 @@ final class LocalQueueTest extends ScriptedQueues {
     }
 
     @Test
-    void ticketThatWaitsForLongIsWatched() {
-        Recorder own = joinsBehindTwoOthers();
-        session.runTimers();
-        assertThat(session.isWatched(QUEUE, 2)).isTrue();
-
-        session.gone(QUEUE, 2);
-        assertThat(own.events).containsExactly("waits", "removed");
-    }
-
-    @Test
     void unwatchedTicketIsSeenBeforeItsGrant() {
         Recorder own = joinsBehindTwoOthers();
         session.gone(QUEUE, 1);
@@ -284,14 +199,6 @@ final class LocalQueueTest extends ScriptedQueues {
         assertThat(next.events).as("nothing has shown that it is there").containsExactly("waits");
         session.seen(QUEUE, 2, true);
         assertThat(next.events).containsExactly("waits", "granted");
-    }
-
-    @Test
-    void ticketsAreWatchedAsSoonAsTheConnectionIsLost() {
-        joinsBehindTwoOthers();
-        session.becomes(SessionState.SUSPENDED);
-
-        assertThat(session.isWatched(QUEUE, 2)).isTrue();
     }
 
     @Test
@@ -476,22 +383,6 @@ final class LocalQueueTest extends ScriptedQueues {
     }
 
     @Test
-    void ticketWithoutAListIsWatchedAfterAWhile() {
-        for (int i = 1; i <= 9; i++) {
-            join(QUEUE);
-        }
-        for (int i = 1; i <= 8; i++) {
-            session.ticket(i - 1, QUEUE, i, IntStream.range(1, i).toArray());
-        }
-        session.runTimers();
-
-        session.ticket(8, QUEUE, 9);
-        session.runTimers();
-
-        assertThat(session.isWatched(QUEUE, 9)).isTrue();
-    }
-
-    @Test
     void oneReadingServesAllTicketsWithoutAList() {
         joinsACrowd(8, 9);
         List<Recorder> later = new ArrayList<>();
@@ -665,32 +556,5 @@ final class LocalQueueTest extends ScriptedQueues {
         assertThat(own.events).containsExactly("waits", "failed");
         session.becomes(SessionState.CLOSED);
         assertThat(late.events).doesNotContain("granted").contains("failed");
-    }
-
-    @Test
-    void ticketIsWatchedForAsLongAsItIsWaitedWithOrHeld() {
-        Recorder own = waitsBehindAnother();
-        sweepTwice();
-        assertThat(session.isWatched(QUEUE, 1)).as("a ticket waits").isTrue();
-
-        session.gone(QUEUE, 0);
-        assertThat(own.events).containsExactly("waits", "granted");
-        sweepTwice();
-        assertThat(session.isWatched(QUEUE, 1)).as("a lease is held").isTrue();
-
-        session.gone(QUEUE, 1);
-        assertThat(session.watched).as("the queue is empty").isEmpty();
-    }
-
-    @Test
-    void watchesEndWhenTheirWaiterLeaves() {
-        Recorder waiter = join(QUEUE);
-        session.ticket(0, QUEUE, 1, 0);
-        assertThat(session.watched).hasSize(2);
-
-        live.leave(waiter);
-
-        assertThat(session.watched).isEmpty();
-        assertThat(session.dequeued).hasSize(1);
     }
 }

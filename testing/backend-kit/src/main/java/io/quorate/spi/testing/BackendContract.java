@@ -49,6 +49,7 @@ public abstract class BackendContract
                 WatchContract,
                 WatchTruthContract,
                 SessionContract,
+                OwnedEntryContract,
                 ProofContract,
                 TicketContract,
                 UnknownOutcomeContract,

@@ -13,7 +13,6 @@ import io.quorate.Quorate;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.ScheduledJob;
 import io.quorate.job.ScheduledJob.MissedRuns;
-import io.quorate.leader.testing.Closings;
 import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
@@ -23,11 +22,8 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -188,7 +184,7 @@ public abstract class ScheduledJobContract extends JobContract {
         eventually(() -> runs(Outcome.SUCCEEDED).size() == 1, "the run has succeeded");
     }
 
-    // ---- lost runs
+    // ---- lost and failed runs
 
     @Test
     void jobMovesAfterCrash() {
@@ -331,129 +327,6 @@ public abstract class ScheduledJobContract extends JobContract {
         eventually(() -> log.last().stopped, "the task is asked to stop");
         eventually(() -> runs(Outcome.LOST).size() == 1, "the loss is recorded");
         advanceToRun(minute(2));
-    }
-
-    // ---- the end of an instance
-
-    @Test
-    void slowShutdownDoesNotOverlapRuns() {
-        ScheduledJob closing = start("a", EACH_MINUTE, log.lasting("a"), options -> options.closeTimeout(LONG_TIMEOUT));
-        eventuallyIdle();
-        ScheduledJob job = start("b", EACH_MINUTE, log.brief("b"));
-        advanceToRun(minute(1));
-
-        CompletableFuture<Void> closed = closing.closeAsync();
-        setClocks(minute(2));
-        exchange(job);
-        assertThat(log.last().run.isHeld()).isTrue();
-        assertThat(log.size()).isOne();
-        assertThat(closed).isNotDone();
-        log.last().end.complete(null);
-        await(closed);
-
-        assertThat(closing).matches(Closings::isClosedCleanly);
-        eventually(() -> runs(Outcome.SUCCEEDED).size() == 1, "the work was done");
-        setClocks(minute(3));
-        eventually(() -> log.size() == 2, "the next due time runs");
-        assertThat(log.last().run.dueAt()).isEqualTo(minute(3));
-    }
-
-    @Test
-    void runThatDoesNotEndIsAbandonedAfterTheTimeout() {
-        ScheduledJob closing =
-                start("a", EACH_MINUTE, log.lasting("a"), options -> options.closeTimeout(Duration.ofMillis(200)));
-        eventuallyIdle();
-        start("b", EACH_MINUTE, log.brief("b"));
-        advanceToRun(minute(1));
-
-        await(closing.closeAsync());
-
-        assertThat(closing).matches(Closings::isClosedByForce);
-        eventually(() -> runs(Outcome.LOST).size() == 1, "the loss is recorded");
-        log.last().end.complete(null);
-        advanceToRun(minute(2));
-    }
-
-    /** No task runs, so there is nothing to wait for but an answer that may never come. */
-    @Test
-    void closeDoesNotWaitLongForAnUnansweredClaim() {
-        fixture().require(FaultKind.STOP_SERVICE);
-        AtomicReference<Instant> lastReading = new AtomicReference<>();
-        // A long session: the leadership is still held when the next due time is claimed.
-        ScheduledJob job = ScheduledJob.builder(NAME, EACH_MINUTE)
-                .asyncTask(log.brief("a"))
-                .clock(() -> {
-                    Instant now = clock.instant();
-                    lastReading.set(now);
-                    return now;
-                })
-                .closeTimeout(LONG_TIMEOUT)
-                .build(open("a", Duration.ofMinutes(1)));
-        start(job, clock);
-        eventuallyIdle();
-        exchange(job);
-
-        fixture().stopService();
-        clock.set(minute(1));
-        eventually(() -> minute(1).equals(lastReading.get()), "the run is being claimed");
-        CompletableFuture<Void> closed = job.closeAsync();
-
-        eventually(() -> Closings.isClosedCleanly(job), "the job is closed");
-        fixture().startService();
-        await(closed);
-        assertThat(log.size()).isZero();
-    }
-
-    @Test
-    void runThatGivesUpAtShutdownIsRepeatedIfThatIsWanted() {
-        ScheduledJob closing = start(
-                "a",
-                EACH_MINUTE,
-                log.obedient("a"),
-                options -> options.repeatLostRuns(true).closeTimeout(SHORT_TIMEOUT));
-        eventuallyIdle();
-        start("b", EACH_MINUTE, log.brief("b"), options -> options.repeatLostRuns(true));
-        advanceToRun(minute(1));
-
-        await(closing.closeAsync());
-
-        eventually(() -> log.size() == 2, "the run is repeated");
-        assertThat(log.dueTimes()).containsExactly(minute(1), minute(1));
-        assertThat(log.last().run.isRepeated()).isTrue();
-        eventually(() -> runs(Outcome.STOPPED).size() == 1, "the first attempt is recorded");
-    }
-
-    /** The task gives up within the call that tells it to stop, so that this call has not ended yet. */
-    @Tag("real-time")
-    @Test
-    void runThatGivesUpAtOnceIsNoFailure() {
-        assumeRealTime();
-        Quorate client = open("a", options -> options.callbackExecutor(Runnable::run));
-        ScheduledJob closing =
-                start(client, EACH_MINUTE, log.obedient("a"), options -> options.closeTimeout(SHORT_TIMEOUT));
-        advanceToRun(minute(1));
-
-        await(closing.closeAsync());
-
-        eventually(() -> runs(Outcome.STOPPED).size() == 1, "the end is recorded");
-    }
-
-    @Tag("real-time")
-    @Test
-    void closeInterruptsABlockingTaskAfterTheTimeout() {
-        assumeRealTime();
-        ScheduledJob job = ScheduledJob.builder(NAME, EACH_MINUTE)
-                .task(log.blocking("a"))
-                .clock(clock)
-                .closeTimeout(SHORT_TIMEOUT)
-                .build(open("a"));
-        start(job, clock);
-        advanceToRun(minute(1));
-
-        job.close();
-
-        assertThat(job).matches(Closings::isClosedCleanly);
-        assertThatThrownBy(job::start).isInstanceOf(IllegalStateException.class).hasMessageContaining("is closed");
     }
 
     @Test
