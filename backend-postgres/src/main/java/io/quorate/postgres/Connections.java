@@ -75,6 +75,7 @@ final class Connections {
     private final Set<Thread> borrowers = new HashSet<>();
     /** Idle connections from {@link #keep}. Queries do not take them, so that they remain for a session. */
     private final Deque<BorrowedConnection> kept = new ArrayDeque<>();
+
     private volatile boolean hasSpare;
     private volatile boolean hasSeenPooler;
     private volatile boolean isClosed;

@@ -1,6 +1,5 @@
 package io.quorate.remote;
 
-import io.quorate.remote.internal.request.Chunks;
 import static io.quorate.remote.ZooKeeperSessionTest.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.AccessDeniedException;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.remote.internal.request.Chunks;
 import io.quorate.remote.internal.session.Connection;
 import io.quorate.remote.internal.session.CuratorSettings;
 import io.quorate.remote.testing.ZooKeeperServers;

@@ -43,6 +43,7 @@ final class SessionCore {
     private boolean waits;
     /** Whether {@link #askWhetherStale} has asked the leader within the last {@link #LOST_LINK_DELAY}. */
     private boolean asksForReadIndex;
+
     private boolean closedPublished;
     // Set once the event loop has published CLOSED. Until then the user may still rely on the session's locks.
     private boolean mayClose;

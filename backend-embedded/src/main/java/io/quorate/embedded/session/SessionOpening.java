@@ -26,11 +26,13 @@ final class SessionOpening {
     private final ClosableEventLoop eventLoop;
     /** Completes when the start of the members is over: with its failure, or with {@code null} after a success. */
     private final CompletableFuture<@Nullable QuorateException> startFailure;
+
     final CompletableFuture<Session> future = new CompletableFuture<>();
     private boolean over;
     private @Nullable Member asked;
     /** The asked member's serving version at the request. It changes whenever the member begins or ceases to serve. */
     private long askedVersion;
+
     private byte @Nullable [] password;
     private long firstSentNanos;
 

@@ -61,6 +61,7 @@ final class SharedEventLoop implements ClosableEventLoop {
     private ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     /** An empty queue that replaces {@link #tasks} while a pool thread runs them, which saves an allocation. */
     private ArrayDeque<Runnable> spare = new ArrayDeque<>();
+
     private final List<Waiter> awake = new ArrayList<>();
     private final ArrayDeque<Waiter> parked = new ArrayDeque<>();
     /** Whether the pool has been asked to call {@link #runWaiting}, and has not done so yet. */

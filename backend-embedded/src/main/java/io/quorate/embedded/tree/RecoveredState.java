@@ -32,6 +32,7 @@ public final class RecoveredState {
     private final ZnodeTree tree;
     /** The generation of each restored namespace, by the root node of that namespace. */
     private final Map<Znode, Generation> generations = new HashMap<>();
+
     private long lastChangeMillis;
 
     /** Examines a state, which {@link #continueAt} destroys. */

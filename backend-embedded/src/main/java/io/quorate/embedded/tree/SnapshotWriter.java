@@ -59,6 +59,7 @@ public final class SnapshotWriter implements AutoCloseable {
     private final List<byte[]> complete = new ArrayList<>();
     /** The next node of the walk in pre-order; {@code null} after the last one. */
     private @Nullable Znode cursor;
+
     private int nextSession;
     private boolean ended;
 

@@ -41,6 +41,7 @@ public final class TreeExport implements AutoCloseable {
     private final List<Znode> nodes = new ArrayList<>();
     /** The content at the export's index of each node that was updated since. */
     private final Map<Znode, Content> beforeUpdates = new HashMap<>();
+
     private int position;
 
     /** Begins to export the nodes below a key, with keys that are relative to it. */

@@ -34,6 +34,7 @@ final class Following extends Role {
 
     /** The epoch that the leader has offered; 0 until then. */
     private long epoch;
+
     private EpochPromise promise;
 
     /** The end of the log, including records that are not yet durable. */

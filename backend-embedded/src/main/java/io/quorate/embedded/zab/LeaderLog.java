@@ -21,6 +21,7 @@ final class LeaderLog {
     private LogPoint end;
     /** The point of the newest snapshot, which a learner gets if the log cannot bring it up to date. */
     private LogPoint snapshot;
+
     private Roster roster;
     private StorageCompletion.DurableIndex durable;
 

@@ -64,6 +64,7 @@ final class Leading extends Role {
     private boolean promised;
     /** The index of this epoch's NEWLEADER record; 0 during discovery. */
     private long newLeaderIndex;
+
     private long announcedCommit;
 
     /** The last index that this leader has acknowledged to a follower, which may have committed it since. */

@@ -43,6 +43,7 @@ final class WatchTable {
 
     /** For each path, its clients with the bits of their modes. */
     private final Map<String, Map<ClientConnection, Integer>> watches = new HashMap<>();
+
     private final Map<ClientConnection, Set<String>> paths = new HashMap<>();
 
     /**

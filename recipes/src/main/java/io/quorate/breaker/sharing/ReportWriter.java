@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 /**
  * Keeps the report of one breaker in the backend, with one commit at a time. The report shows the breaker's state and
  * recent calls to other instances, and ends with the session. {@link Sharing} calls this class in each <i>step</i>:
- * after each change, and at each <i>tick</i>, which comes once a second. Guarded by the lock of the client's {@link
- * BreakerWatch}.
+ * after each change, and at each <i>tick</i>, which comes once a second. Guarded by the lock of the client's
+ * {@link BreakerWatch}.
  */
 final class ReportWriter {
 

@@ -1,11 +1,11 @@
 package io.quorate.inspector;
 
-import io.quorate.job.ScheduledJob;
-import io.quorate.job.Schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.BackendView;
 import io.quorate.support.Full;
@@ -123,7 +123,10 @@ final class InspectorPageTest extends PageInBrowser {
             var exports = pod.semaphore("exports/3f2b8c1e9a7d4e6fb5c0a1d2e3f4a5b6c7d8e9f0");
             exports.setPermits(2);
             exports.acquire();
-            ScheduledJob.builder(exports.name(), Schedule.every(Duration.ofDays(1))).task(run -> {}).build(pod).pause("the printer is empty");
+            ScheduledJob.builder(exports.name(), Schedule.every(Duration.ofDays(1)))
+                    .task(run -> {})
+                    .build(pod)
+                    .pause("the printer is empty");
             resize(1280, 720, "light");
             browser.get(inspector.operatorUri().toString());
             for (WebElement link : browser.findElements(By.cssSelector(".sections a"))) {

@@ -47,6 +47,7 @@ final class AddressChecks {
     private final TcpNetwork network;
     /** The key that each member showed at its own address. A caller with this key needs no further probe. */
     private final Map<Integer, PublicKey> confirmedKeys = new ConcurrentHashMap<>();
+
     private final Map<Integer, Checked> checked = new ConcurrentSkipListMap<>();
     private long nextCheck;
 

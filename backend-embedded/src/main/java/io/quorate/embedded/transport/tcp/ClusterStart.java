@@ -32,6 +32,7 @@ final class ClusterStart {
     private final boolean mayBegin;
     /** The members for which the wait was already logged. */
     private final Set<Integer> mentioned = new TreeSet<>();
+
     private long listensUntil;
     private boolean extended;
     private volatile boolean listened;

@@ -65,6 +65,7 @@ final class Dialer {
     private final Handshake handshake;
     /** The last failure for each member, which alerts show, and the kinds of failures that were already logged. */
     private final ConnectionFailures reasons;
+
     private final Consumer<InetAddress> onResolved;
     final PendingHandshakes pending;
 

@@ -70,6 +70,7 @@ public final class LinkWriter {
     private long overSince;
     /** Whether the connection is closed or aborted, so that the queue accepts no more messages. */
     private boolean draining;
+
     private long drainingSince;
 
     /** Whether a thread is writing. Only that thread uses {@link #writer}. */

@@ -43,6 +43,7 @@ final class ExpectedRevisions {
     private final List<Expectation> required = new ArrayList<>();
     /** The expectations that can never be met. They outlast an attempt, and get a version that no node has. */
     private final Set<Expectation> unsatisfiable = new HashSet<>();
+
     private Renewal.@Nullable Barrier barrier;
     /** Whether the next look-up must follow a barrier. Its results are then <i>fresh</i>: the server cannot lag. */
     private boolean behindBarrier;

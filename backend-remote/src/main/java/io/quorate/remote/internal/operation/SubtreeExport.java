@@ -74,6 +74,7 @@ final class SubtreeExport extends PendingOperation implements Export, ServerWatc
     private @Nullable QuorateException failure;
     /** The access list of slot 0, the session's own node. An item omits this list, and also the open one. */
     private List<ACL> defaultAccess = List.of();
+
     private boolean isSubmitted;
     private boolean isWatching;
     private int largestValue;

@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientProperties extends ZKClientConfig {
 
-    /**
-     * The client accepts replies of at least this size. ZooKeeper's default of 1 MiB is meant for single nodes.
-     */
+    /** The client accepts replies of at least this size. ZooKeeper's default of 1 MiB is meant for single nodes. */
     private static final int MIN_REPLY_LIMIT = 320 * 1024 * 1024;
 
     /** More than the bytes that a reply needs for one node beside its value. */

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
  * the whole state again, because ZooKeeper does not replay missed events. The next batch then reports a <i>gap</i>.
  *
  * <p>While the watch owes its listener a batch, it is <i>unsettled</i>: the session holds back replies about its nodes,
- * so that no caller sees a change before the listener does. A subclass calls {@link #deliver} and then {@link
- * #settled}, which releases these replies. Confined to the event loop, except for {@link #close}.
+ * so that no caller sees a change before the listener does. A subclass calls {@link #deliver} and then
+ * {@link #settled}, which releases these replies. Confined to the event loop, except for {@link #close}.
  */
 public abstract class ServedWatch extends PendingOperation implements ServerWatches.Target, Watch {
 
