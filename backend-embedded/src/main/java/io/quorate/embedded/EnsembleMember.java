@@ -281,7 +281,8 @@ public final class EnsembleMember implements AutoCloseable {
                 ZooKeeperPort.connectString(opened.addresses()));
         if (config.zooKeeperPort().isEmpty() && settings.access().admitsNoTlsClient()) {
             log.warn(
-                    "member {} lets no ZooKeeper client use any node: set zookeeper.open.paths or zookeeper.trusted.subjects",
+                    "member {} lets no ZooKeeper client use any node:"
+                            + " set zookeeper.open.paths or zookeeper.trusted.subjects",
                     config.id());
         }
     }

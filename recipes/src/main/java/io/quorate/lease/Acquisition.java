@@ -146,7 +146,7 @@ final class Acquisition<T> {
         try {
             begin(ClientQueues.of(context, session));
         } catch (Throwable e) {
-            endedBy(Failures.of(e));
+            retryOrFail(Failures.of(e));
         }
     }
 
@@ -156,12 +156,12 @@ final class Acquisition<T> {
         }
         observer.began(queues.session());
         if (isTry) {
-            // Read first: a try often finds the lock busy, and then costs the backend no write. No ticket is its own
-            // yet. An empty result means busy. Otherwise it names the tickets that only seem to block, such as that of
-            // a downgraded write lock.
+            // Read first: a try often finds the lock busy, and then costs the backend no write. The check returns empty
+            // if the lock is busy. Otherwise it returns the tickets that look exclusive but share their grant, such as
+            // that of a downgraded write lock, so that the queue does not wait for them. Null means that it failed.
             new TryAcquireCheck(queues.session(), spec, ticket -> false).begin().whenComplete((sharing, failure) -> {
                 if (sharing == null) {
-                    endedBy(Failures.of(failure));
+                    retryOrFail(Failures.of(failure));
                 } else if (sharing.isPresent()) {
                     spec.queues().forEach(queue -> queues.noteSharing(queue, sharing.get()));
                     join(queues);
@@ -185,11 +185,12 @@ final class Acquisition<T> {
         try {
             QueueSetting setting = spec.setting();
             if (setting != null) {
+                // The grant depends on a stored value, such as the permits of a semaphore.
                 spec.queues().forEach(queue -> queues.watchSetting(queue, setting));
             }
             queues.join(next.parts, spec.label(), spec.note());
         } catch (Throwable e) {
-            endedBy(Failures.of(e));
+            retryOrFail(Failures.of(e));
             return;
         }
         if (result.isDone()) {
@@ -204,6 +205,8 @@ final class Acquisition<T> {
 
         private final SessionQueues queues;
         private final List<Part> parts;
+
+        /** Whether the wait has ended, because all tickets were granted or the round was given up. */
         private boolean over;
 
         /** Whether {@link #giveUpIfBlocked} has asked the backend, which it does once per round. */
@@ -220,7 +223,11 @@ final class Acquisition<T> {
             }
         }
 
-        /** The waiter in one queue. */
+        /**
+         * The waiter in one queue. The queue calls {@code hasToWait} if other tickets are ahead. It then ends the wait
+         * in one of three ways: {@code own} creates the ownership and {@code granted} receives it; {@code removed}
+         * reports that another client has deleted the ticket; or {@code failed} reports that no grant will come.
+         */
         private final class Part extends Waiter {
 
             private @Nullable Ownership ownership;
@@ -282,7 +289,7 @@ final class Acquisition<T> {
             @Override
             void failed(QuorateException cause) {
                 if (giveUp()) {
-                    endedBy(cause);
+                    retryOrFail(cause);
                 }
             }
         }
@@ -302,12 +309,12 @@ final class Acquisition<T> {
                 return;
             }
             isChecked = true;
-            new TryAcquireCheck(queues.session(), spec, this::isOwn).begin().whenComplete((free, failure) -> {
-                if (free == null) {
+            new TryAcquireCheck(queues.session(), spec, this::isOwn).begin().whenComplete((sharing, failure) -> {
+                if (sharing == null) {
                     if (giveUp()) {
-                        endedBy(Failures.of(failure));
+                        retryOrFail(Failures.of(failure));
                     }
-                } else if (free.isEmpty() && giveUp()) {
+                } else if (sharing.isEmpty() && giveUp()) {
                     completeEmpty();
                 }
             });
@@ -364,9 +371,13 @@ final class Acquisition<T> {
             }
         }
 
-        /** Cleans up after a result without a grant: leaves the queues, and releases any undelivered grant. */
+        /**
+         * Cleans up after a result without a grant: leaves the queues, and releases a grant that is on its way to a
+         * caller who has cancelled. If the result has a value instead, {@link Acquisition#deliver} releases that grant.
+         */
         void end() {
-            if (!giveUp() && result.isCompletedExceptionally()) {
+            boolean wasOver = !giveUp();
+            if (wasOver && result.isCompletedExceptionally()) {
                 parts.forEach(Part::release);
             }
         }
@@ -459,7 +470,7 @@ final class Acquisition<T> {
     }
 
     /** Begins again on the next session if this one has expired, and fails the result otherwise. */
-    private void endedBy(QuorateException cause) {
+    private void retryOrFail(QuorateException cause) {
         if (cause instanceof SessionExpiredException) {
             attempt();
         } else {

@@ -47,6 +47,14 @@ import org.slf4j.Logger;
  * task is one commit, which replaces the task's entry by a version that names the ticket. Only one consumer's commit
  * succeeds. To <i>withdraw</i> a task is to return it without counting the delivery.
  *
+ * <p>The board decides which tasks are <i>due</i> for this client. To avoid races, it ranks the consumers for each
+ * task, and lets all but the first one wait some milliseconds. A task that has failed also carries a retry
+ * <i>delay</i>. The clocks of the clients may differ, so each client measures that delay from the moment when it first
+ * saw the task.
+ *
+ * <p>The watch delivers its changes in <i>batches</i>. The session delivers the batches of all earlier changes before a
+ * reply, so the board is up to date when a reply arrives.
+ *
  * <p>Confined to its serial executor, except for {@link #start} and {@link #submit}.
  */
 final class TaskTaker extends Recipe {
@@ -124,6 +132,7 @@ final class TaskTaker extends Recipe {
     void submit(TakeRequest request) {
         request.onGivenUp(() -> serialExecutor().execute(() -> {
             requests.remove(request);
+            // Withdraws the task that may be on its way to this caller.
             request.withdraw();
             serve();
         }));
@@ -200,7 +209,7 @@ final class TaskTaker extends Recipe {
             request.fail(new TimeoutExceededException("taking a task", Duration.ZERO, "there was none"));
         } else if (request.mode() == Mode.UNCHECKED) {
             request.setMode(Mode.CHECKING);
-            // The reply does not overtake the batch that shows the same tasks.
+            // The listing is not needed. Its reply only proves that the board has all earlier tasks.
             then(
                     by.session().list(store.keys().open(), Listing.Content.KEYS, Read.SYNCED),
                     listing -> {
@@ -406,7 +415,8 @@ final class TaskTaker extends Recipe {
         board.remove(free);
         taking++;
         StoredTask taken = store.taken(free, by.name());
-        // If the task probably fails through the fault of this client, a failure does not count against the task.
+        // The lease may fail on any thread, and cannot ask the board then. If this client is probably at fault, because
+        // the task has failed here before and other consumers succeed, a failure does not count against the task.
         StoredTask afterFailure = board.isSuspect(free, now())
                 ? store.failedOnSuspect(taken, request.settings())
                 : store.failed(taken, request.settings());
@@ -466,11 +476,13 @@ final class TaskTaker extends Recipe {
             held.withdraw();
             repeat(request);
         } else if (payload.isPresent()) {
+            // The callback runs if the task is lost before it reaches the caller.
             request.deliver(held, () -> serialExecutor().execute(() -> repeat(request)));
             // A request that does not wait may have waited for this outcome.
             serve();
         } else {
             log.warn("The payload of {} could not be read; the task returns to its queue", held);
+            // This counts as a failed delivery, so the task is set aside in the end.
             held.close();
             repeat(request);
         }
@@ -530,7 +542,8 @@ final class TaskTaker extends Recipe {
             // The notification of the deletion may still be on its way.
             delivery.by().lease().lose(LossCause.ENTRY_DELETED);
         } else if (cause instanceof OutcomeUnknownException) {
-            // If the client has taken the task, no caller would ever get it.
+            // If the client has taken the task, no caller would ever get it. It may not have, so the task is not added
+            // to the ticket, and neither the next request nor a close waits for this return.
             held(delivery, 0, Bytes.EMPTY).withdraw();
             repeat(delivery.request());
             return;

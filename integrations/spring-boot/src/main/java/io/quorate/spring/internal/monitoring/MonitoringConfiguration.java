@@ -37,7 +37,8 @@ public class MonitoringConfiguration {
     /** The meters of a member of an embedded quorum. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({MeterRegistry.class, EnsembleMember.class})
-    @ConditionalOnBean({MeterRegistry.class, EnsembleMember.class})
+    @ConditionalOnBean(MeterRegistry.class)
+    @ConditionalOnSingleCandidate(EnsembleMember.class)
     static class OfMember {
 
         @Bean
