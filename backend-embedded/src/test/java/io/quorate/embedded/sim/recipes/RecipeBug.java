@@ -69,12 +69,12 @@ public enum RecipeBug {
     /** The next session treats the ticket of the last one as its own granted ticket. */
     TICKET_OF_THE_FORMER_SESSION_IS_ADOPTED(
             Source.ACQUISITION,
-            "void failed(QuorateException cause) { if (giveUp()) { endedBy(cause); } }",
+            "void failed(QuorateException cause) { if (giveUp()) { retryOrFail(cause); } }",
             "void failed(QuorateException cause) {"
                     + " Ticket former = parts.size() == 1 ? ticket : null;"
                     + " if (former != null && cause instanceof SessionExpiredException) {"
                     + " context.session().thenAccept(next -> complete(List.of(new Round(ClientQueues.of(context, next)).parts.get(0).own(former))));"
-                    + " } else if (giveUp()) { endedBy(cause); } }"),
+                    + " } else if (giveUp()) { retryOrFail(cause); } }"),
     /** A session does not report the gap after a disconnection. */
     GAP_IS_NOT_TOLD(
             Source.GROUP,
