@@ -5,16 +5,21 @@ import static io.quorate.internal.Printable.printable;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.SessionClosedException;
+import io.quorate.Subscription;
 import io.quorate.internal.UserCode;
 import io.quorate.job.JobSnapshot.Pause;
 import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.AuditedAction;
+import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.Update;
 import io.quorate.spi.Read;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -29,6 +34,9 @@ import java.util.function.UnaryOperator;
  * <p>A change runs on the event loop, because the user may wait for it on the callback executor.
  */
 final class EntryJobControl implements JobControl {
+
+    /** How long a change waits for the entry of a job that another client may just have started. */
+    private static final Duration START_DELAY = Duration.ofSeconds(1);
 
     private final RecipeContext context;
     private final String name;
@@ -160,21 +168,49 @@ final class EntryJobControl implements JobControl {
         return context.completionOf(store(change));
     }
 
+    /** Stores a change. If the job is unknown, it tries once more after a delay. Cancelling the future stops it. */
     private CompletableFuture<JobRecord> store(UnaryOperator<JobRecord> change) {
-        return Update.run(context, key, entry -> {
+        CompletableFuture<JobRecord> result = new CompletableFuture<>();
+        attempt(change, result)
+                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof IllegalArgumentException
+                        ? startDelay().thenCompose(over -> result.isDone() ? result : attempt(change, result))
+                        : CompletableFuture.failedFuture(failure))
+                .thenAccept(result::complete)
+                .exceptionally(failure -> {
+                    result.completeExceptionally(Failures.cause(failure));
+                    return null;
+                });
+        return result;
+    }
+
+    /** Returns a future that completes after the delay, or when the client closes and may drop its timers. */
+    private CompletableFuture<Void> startDelay() {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        // The refusal must arrive before the timeout, which would report that the change may have happened.
+        Duration delay =
+                Collections.min(List.of(START_DELAY, context.operationTimeout().dividedBy(2)));
+        Subscription timer = context.schedule(delay, () -> over.complete(null));
+        Subscription closing = context.onClose(() -> CompletableFuture.completedFuture(over.complete(null)));
+        return over.thenRun(() -> List.of(timer, closing).forEach(Subscription::close));
+    }
+
+    private CompletableFuture<JobRecord> attempt(UnaryOperator<JobRecord> change, CompletableFuture<?> result) {
+        CompletableFuture<JobRecord> update = Update.run(context, key, entry -> {
             JobRecord before = recordOf(entry);
             JobRecord after = change.apply(before);
             return after.equals(before)
                     ? Update.keep(after)
                     : Update.put(after.format(), after).recordedAs(action(before.pause(), after.pause()));
         });
+        result.whenComplete((done, failure) -> update.cancel(false));
+        return update;
     }
 
     private JobRecord recordOf(Optional<Entry> entry) {
         Optional<JobRecord> stored = entry.flatMap(JobRecord::of);
         if (stored.isEmpty() && !mayCreateEntry.getAsBoolean()) {
-            throw new IllegalArgumentException(
-                    printable("no instance has ever started a job '" + name + "'; check the name"));
+            throw new IllegalArgumentException(printable(
+                    "no instance has ever started a job '" + name + "', or none was eligible yet; check the name"));
         }
         return stored.orElseGet(JobRecord::notBegun);
     }

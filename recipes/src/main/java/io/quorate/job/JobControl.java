@@ -10,11 +10,12 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads, pauses, resumes and triggers a {@link ScheduledJob} in the whole cluster. The caller need not run the job
- * itself. Safe for use by many threads.
+ * itself. Safe for use by many threads. Changes whose futures are incomplete at the same time may take effect in any
+ * order.
  *
- * <p>A control that was obtained by name refuses to change a job that no instance has ever started: the change fails
- * with {@link IllegalArgumentException}. To pause a job before its first start, call {@link #pause} on the
- * {@link ScheduledJob} itself.
+ * <p>A control that was obtained by name refuses to change a job that neither this client has started nor any instance
+ * has ever led. The change fails with {@link IllegalArgumentException} after up to one second. To pause a job before
+ * its first start, call {@link #pause} on the {@link ScheduledJob} itself.
  */
 public interface JobControl {
 

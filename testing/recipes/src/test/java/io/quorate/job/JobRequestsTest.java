@@ -85,4 +85,28 @@ final class JobRequestsTest extends ModelClients {
 
         assertThat(await(job.viewAsync()).pause()).isPresent();
     }
+
+    @Test
+    void changeWaitsForAJobThatAnotherClientIsStarting() {
+        CompletableFuture<Void> paused = open("operator").job("report").pauseAsync("a test");
+        time().advance(Duration.ofMillis(100));
+        ScheduledJob job = builder.build(open("instance"));
+        job.start();
+
+        await(paused);
+
+        assertThat(await(job.viewAsync()).pause()).isPresent();
+    }
+
+    @Test
+    void closingTheClientEndsTheWaitForAnUnknownJob() {
+        Quorate operator = open("operator");
+        CompletableFuture<Void> paused = operator.job("reprot").pauseAsync("a test");
+        time().advance(Duration.ofMillis(100));
+        assertThat(paused).isNotDone();
+
+        await(operator.closeAsync());
+
+        assertThat(paused).isCompletedExceptionally();
+    }
 }
