@@ -16,6 +16,7 @@ import io.quorate.config.RequestCounts;
 import io.quorate.config.Rollout;
 import io.quorate.discovery.Endpoint;
 import io.quorate.job.Schedule;
+import io.quorate.lease.Acquirable;
 import io.quorate.lease.Contender;
 import io.quorate.queue.TaskQueue;
 import io.quorate.value.DistributedAtomicLong;
@@ -102,7 +103,8 @@ final class SampleCalls {
                                 ? (Object) true
                                 : result == long.class ? (Object) 1L : (Object) 1;
                     }
-                    return result != Object.class && result.isAssignableFrom(CompletableFuture.class)
+                    // A blocking task must not return a future.
+                    return type != Acquirable.Computation.class && result.isAssignableFrom(CompletableFuture.class)
                             ? CompletableFuture.completedFuture(null)
                             : null;
                 });
