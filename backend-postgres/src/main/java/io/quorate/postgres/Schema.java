@@ -49,7 +49,13 @@ final class Schema {
                 join pg_subscription s on s.oid = srsubid
                 where relnamespace = to_regnamespace(quote_ident(?)) and subenabled)""";
 
-    private static final String CHECK_SERVER = "select quorate.check_server();";
+    private static final String CHECK_SERVER = "select quorate.check_server()";
+
+    /**
+     * The same check behind the script. With {@code prepareThreshold=-1}, the driver parses all statements of a string
+     * before it runs the first one, so a plain query would name a schema that does not exist yet.
+     */
+    private static final String CHECK_AFTER_SCRIPT = "do $$ begin perform quorate.check_server(); end $$;";
 
     /**
      * The row of {@link #INSPECT}. The owner is that of Quorate's functions, and null without them. A restore from a
@@ -175,7 +181,7 @@ final class Schema {
             // At a higher level, an instance that has waited for another one would not see the tables of that one.
             connection.execute(
                     "begin isolation level read committed; set local idle_in_transaction_session_timeout = '10s'; "
-                            + database.sql(script() + CHECK_SERVER) + "commit");
+                            + database.sql(script() + CHECK_AFTER_SCRIPT) + "commit");
             log.info("Version {} of Quorate's tables and routines was installed in the schema {}", VERSION, name);
         } catch (SQLException e) {
             rollBack();

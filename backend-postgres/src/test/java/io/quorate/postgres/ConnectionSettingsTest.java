@@ -50,8 +50,8 @@ final class ConnectionSettingsTest extends ServerTest {
 
     @TestFactory
     @Execution(ExecutionMode.SAME_THREAD)
-    Stream<DynamicTest> promisesHoldWithAutosave() {
-        return casesFor(Stream.of("autosave=always"));
+    Stream<DynamicTest> promisesHoldWithTheSettingsThatOnceFailed() {
+        return casesFor(Stream.of("autosave=always", "prepareThreshold=-1"));
     }
 
     @Full
