@@ -67,9 +67,9 @@ import java.util.function.UnaryOperator;
  * interface, as in {@code DistributedLock.builder("orders").suspensionPolicy(policy).build(quorate)}. Shards, task
  * queues, service discovery, latches and barriers are incubating, and have only their own builders and factory methods.
  *
- * <p>{@link #close()} releases all that is held, once the tasks of elections, jobs and shards have ended. From then on,
- * each method of the client or of a recipe that begins work throws {@link SessionClosedException}, or fails its future
- * with it.
+ * <p>{@link #close()} releases all that is held, once the tasks of elections, jobs, shards and locks have ended. From
+ * then on, each method of the client or of a recipe that begins work throws {@link SessionClosedException}, or fails
+ * its future with it.
  */
 public final class Quorate implements RecipeHost, AutoCloseable {
 
@@ -359,10 +359,13 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     /**
      * Closes the client as {@link #closeAsync()} does and waits for its threads to end: for the tasks of elections as
      * long as their {@linkplain LeaderElection.Builder#closeTimeout close timeout}, for registrations as long as their
-     * {@linkplain ServiceRegistration.Builder#drainTime drain time}, for anything else that still runs until the
-     * operation timeout is over. Callable from any thread; from a callback or an event loop it does not wait. With the
-     * backend down it returns after the connection timeout at most; the backend then frees what was held when the
-     * session expires there.
+     * {@linkplain ServiceRegistration.Builder#drainTime drain time}, and for anything else that still runs until the
+     * operation timeout is over. It interrupts the tasks of {@link Acquirable#run}, and releases their locks after
+     * them.
+     *
+     * <p>Callable from any thread; from a callback, a task or an event loop it does not wait. With the backend down it
+     * returns after the connection timeout at most; the backend then frees what was held when the session expires
+     * there.
      */
     @Override
     public void close() {

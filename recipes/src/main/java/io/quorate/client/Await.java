@@ -49,6 +49,26 @@ final class Await {
         return within(left, future, onTimeout);
     }
 
+    /** Implements {@link RecipeContext#awaitRelease}. */
+    static void release(SessionSource sessions, Supplier<CompletableFuture<Void>> release) {
+        if (Thread.currentThread().isInterrupted() || !sessions.mayWaitForBackend()) {
+            var unused = release.get();
+            return;
+        }
+        long begun = sessions.ticker().nanos();
+        CompletableFuture<Void> released = sessions.runUntil(release, RecipeContext.RELEASE_TIMEOUT);
+        if (released.isDone() || sessions.hasVirtualTime()) {
+            return;
+        }
+        try {
+            released.get(left(RecipeContext.RELEASE_TIMEOUT, sessions, begun).toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // The client repeats the release until it succeeds or the session ends.
+        }
+    }
+
     /**
      * Throws if the thread is already interrupted. Otherwise a backend that answers at once would ignore the interrupt.
      */

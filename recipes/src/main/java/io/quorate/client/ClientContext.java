@@ -115,6 +115,11 @@ final class ClientContext implements RecipeContext {
     }
 
     @Override
+    public void awaitRelease(Supplier<CompletableFuture<Void>> release) {
+        Await.release(sessions, release);
+    }
+
+    @Override
     public void ensureNotInEventLoop() {
         if (sessions.inEventLoop()) {
             throw new IllegalStateException(

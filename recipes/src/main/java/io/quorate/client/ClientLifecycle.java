@@ -8,6 +8,7 @@ import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RunningTasks;
 import io.quorate.spi.Backend;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
@@ -149,7 +150,8 @@ public final class ClientLifecycle {
     /** Closes as {@link #closeAsync()} does and waits for that, unless it would wait for the calling thread. */
     public void close() {
         boolean isOwnThread = threads.isCurrent() || (simulated != null && simulated.ownsCurrentThread());
-        boolean mayWait = context.mayBlock() && !isOwnThread;
+        boolean mayWait =
+                context.mayBlock() && !isOwnThread && !RunningTasks.of(context).isCurrent();
         long begun = sessions.ticker().nanos();
         CompletableFuture<Void> done = closeAsync();
         if (!mayWait) {

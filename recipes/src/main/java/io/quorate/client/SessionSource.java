@@ -204,6 +204,20 @@ final class SessionSource {
         return session != null && session.eventLoop().inEventLoop();
     }
 
+    /** Returns whether the session is connected, and the caller runs on no event loop that the answer would need. */
+    boolean mayWaitForBackend() {
+        Session session = latestSession();
+        return session != null
+                && session.state() == SessionState.CONNECTED
+                && !session.eventLoop().inEventLoop()
+                && (time == null || !time.inEventLoop());
+    }
+
+    /** Returns whether the time passes only within {@link #runUntil}, so that any other wait is in vain. */
+    boolean hasVirtualTime() {
+        return time != null;
+    }
+
     /** Describes the backend. */
     CompletableFuture<BackendView> describe() {
         return backend.describe();

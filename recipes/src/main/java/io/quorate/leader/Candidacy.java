@@ -134,15 +134,13 @@ final class Candidacy {
         }
     }
 
-    /** Leaves the queue. Has no effect on a term. */
-    void leave() {
+    /** Leaves the queue. Has no effect on a term. The future completes when a waiting ticket is gone. */
+    CompletableFuture<Void> leave() {
         isDeferred = false;
         Attempt left = current;
         current = null;
         pause.cancel();
-        if (left != null) {
-            left.cancel();
-        }
+        return left == null ? CompletableFuture.completedFuture(null) : left.cancel();
     }
 
     /** Returns whether the ticket is in the queue and others are ahead. Callable by any thread. */
@@ -247,11 +245,9 @@ final class Candidacy {
                     }));
         }
 
-        void cancel() {
+        CompletableFuture<Void> cancel() {
             WaitQueue.Attempt attempt = begun;
-            if (attempt != null) {
-                attempt.lease().cancel(false);
-            }
+            return attempt == null ? CompletableFuture.completedFuture(null) : attempt.cancel();
         }
 
         boolean isWaiting() {

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The next term begins only after the task of the last one has ended, or has ignored the request to stop for the
  * {@linkplain Builder#closeTimeout close timeout}. The election then abandons that task and continues with a new token.
- * It is {@link RecipeState#DEGRADED} while an abandoned task still runs.
+ * It is {@link RecipeState#DEGRADED} while an abandoned task still runs. A {@linkplain #closeAsync() closed} election
+ * does not abandon its task while it leads.
  *
  * <p><b>Order of calls</b>, for terms k and k+1: {@code onElected(k)}; {@code onStop} of term k, when the task has to
  * stop; {@code onLost} of term k, if it is lost; {@code onElected(k+1)}.
@@ -44,17 +45,18 @@ public interface LeaderElection extends Candidate {
      * Stops the task, then leaves the queue. Idempotent.
      *
      * <p>The candidate keeps its ticket until the task has ended, so that no other candidate leads while the task still
-     * works. After the {@linkplain Builder#closeTimeout close timeout} it hands over all the same, and
-     * {@link #lastFailure()} says so. The future completes once the next candidate can lead; it never fails.
+     * works. If the task outlasts the {@linkplain Builder#closeTimeout close timeout}, {@link #close()} returns and
+     * {@link #lastFailure()} says so, but the term continues. To end it, close the client, or evict the leader. The
+     * future completes once the next candidate can lead; it never fails.
      */
     @Override
     CompletableFuture<Void> closeAsync();
 
     /**
-     * Closes as {@link #closeAsync()} does. The future completes as soon as the task has ended or was abandoned, even
-     * while the backend is down. It never fails.
+     * Closes as {@link #closeAsync()} does. The future completes as soon as the task has ended or the close timeout is
+     * over, even while the backend is down. It never fails.
      *
-     * @return completes with false if the election had to abandon the task
+     * @return completes with false if the task has not ended in time
      */
     @ForAuthors
     CompletableFuture<Boolean> stopAsync();
@@ -142,9 +144,10 @@ public interface LeaderElection extends Candidate {
         }
 
         /**
-         * Sets how long the election waits for a task that has to stop; not negative, 10 seconds by default. It then
-         * abandons the task and hands over. The timeout applies to {@link LeaderElection#close()}, to
-         * {@link Leadership#stepDown()}, and to the loss of a term.
+         * Sets how long the election waits for a task that has to stop; not negative, 10 seconds by default. After
+         * {@link Leadership#stepDown()} or the loss of a term, it then abandons the task and hands over.
+         * {@link LeaderElection#close()} then returns, but the task keeps its term. A closing client waits this long
+         * before it ends the term.
          */
         public Builder closeTimeout(Duration timeout) {
             this.closeTimeout = notNegative(timeout, "close timeout");

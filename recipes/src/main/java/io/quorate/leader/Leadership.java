@@ -34,8 +34,9 @@ public interface Leadership extends Lease {
      * Gives up this term without closing the candidate, which joins the queue again at the end. It leads again at once
      * if no other candidate waits. Does nothing if the term is over.
      *
-     * <p>A latch hands over in the call. An election asks its task to stop, and hands over when the task has ended, at
-     * the latest after the {@linkplain LeaderElection.Builder#closeTimeout close timeout}.
+     * <p>A latch hands over in the call, and waits for the backend as {@link io.quorate.lease.LockLease#close()} does.
+     * An election asks its task to stop, and hands over when the task has ended, at the latest after the
+     * {@linkplain LeaderElection.Builder#closeTimeout close timeout}.
      */
     void stepDown();
 

@@ -54,6 +54,11 @@ abstract class QueueCandidate extends Recipe implements Candidate, Candidacy.Lis
     /** Gives up a term. Any thread may call it. */
     abstract void stepDown(Term term);
 
+    /** Implements {@link Leadership#stepDown()}, on the user's thread. */
+    void stepDownForUser(Term term) {
+        stepDown(term);
+    }
+
     @Override
     public final void start() {
         ensureOpen();
@@ -162,7 +167,7 @@ abstract class QueueCandidate extends Recipe implements Candidate, Candidacy.Lis
      * {@link #beginTerm}.
      */
     final Term newTerm(TicketLease ownership) {
-        Term next = new Term(ownership, toString(), callbacks(), context().taskExecutor(), this::stepDown);
+        Term next = new Term(ownership, toString(), callbacks(), context().taskExecutor(), this::stepDownForUser);
         lastTerm = next;
         return next;
     }

@@ -32,8 +32,10 @@ import org.slf4j.Logger;
  *
  * <p>The lease and the task may end in either order. The end of the lease asks the task to stop, and the end of the
  * task releases the lease. The next term can begin once both have ended. A task that ignores the request for
- * {@code closeTimeout} is <i>abandoned</i>: it counts as ended, although it still runs. Only the serial executor
- * changes the state, except that the task's own thread sets {@code Run.hasBegun}.
+ * {@code closeTimeout} is <i>abandoned</i>: it counts as ended, although it still runs. A closed election abandons a
+ * task only once its lease has ended, so that the next leader does not work beside it.
+ *
+ * <p>Only the serial executor changes the state, except that the task's own thread sets {@code Run.hasBegun}.
  */
 final class QueueLeaderElection extends QueueCandidate implements LeaderElection {
 
@@ -58,6 +60,10 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
 
     private final Duration closeTimeout;
     private final boolean finishOnClose;
+
+    /** Whether a job or a shard uses this election. These abandon a task after the close timeout in any case. */
+    private final boolean isPart;
+
     private final Duration firstDelay;
     private final Backoff pauses;
 
@@ -66,8 +72,11 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
 
     private final Timer closeTimer = newTimer();
 
-    /** Completes once the election is closed and waits for no task: with false if it has abandoned the last one. */
+    /** Completes once {@code close} need not wait any longer: with false if the last task has not ended in time. */
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+
+    /** Completes once the election is closed, and its last term is over. */
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     /** The abandoned runs whose tasks have not ended. */
     private final Queue<Run> hanging = new ConcurrentLinkedQueue<>();
@@ -86,6 +95,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         volatile @Nullable Throwable failure;
         boolean hasSteppedDownEarly;
         boolean isStopping;
+        boolean isOverdue;
         boolean isTermOver;
         boolean isTaskOver;
 
@@ -109,6 +119,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         this.stopGrace = stopGrace(builder.stopGrace, context.sessionOptions().timeout());
         this.closeTimeout = builder.closeTimeout;
         this.finishOnClose = builder.finishOnClose;
+        this.isPart = builder.settings.isPart();
         this.firstDelay = builder.settings.firstDelay();
         this.pauses = builder.settings.newBackoff();
     }
@@ -213,7 +224,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         run.term.stop();
         if (!run.isStopping && !run.isTaskOver) {
             run.isStopping = true;
-            termTimer.set(closeTimeout, () -> abandon(run));
+            termTimer.set(closeTimeout, () -> timedOut(run));
         }
     }
 
@@ -224,7 +235,11 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
             run.isTermOver = true;
             stop(run);
             endTerm(run.term, cause);
-            finishIfOver(run);
+            if (run.isOverdue && !run.isTaskOver) {
+                abandon(run);
+            } else {
+                finishIfOver(run);
+            }
         }
     }
 
@@ -237,21 +252,46 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         }
     }
 
+    /** Called when a task has ignored the request to stop for the close timeout. */
+    private void timedOut(Run run) {
+        if (run.isTaskOver || run.isOverdue) {
+            return;
+        }
+        run.isOverdue = true;
+        run.failure = new TimeoutExceededException(
+                "stopping the task of " + this + " in term " + run.term.token(),
+                closeTimeout,
+                "the task ignored the request to stop");
+        boolean keepsTerm = isLeaving && !isPart && !run.isTermOver;
+        log.warn(
+                "The task of {} did not end within {}; term {} {}",
+                this,
+                Durations.format(closeTimeout),
+                run.term.token(),
+                keepsTerm ? "lasts until the task ends or the client closes" : "ends anyway");
+        if (keepsTerm) {
+            keepTerm(run);
+        } else {
+            abandon(run);
+        }
+    }
+
+    /** Lets {@code close} return while the task keeps its term. A client that closes later waits for it again. */
+    private void keepTerm(Run run) {
+        Subscription registration = context().onClose(() -> {
+            CompletableFuture<Void> waited = finished.copy();
+            Subscription timer = context().schedule(closeTimeout, () -> waited.complete(null));
+            return waited.thenRun(timer::close);
+        });
+        finished.thenRun(registration::close);
+        setLastFailure(run.failure);
+        stopped.complete(false);
+    }
+
     /** Stops waiting for a task that ignores the request to stop. Its guard and token keep it from doing harm. */
     private void abandon(Run run) {
-        if (!run.isTaskOver) {
-            log.warn(
-                    "The task of {} did not end within {}; term {} ends anyway",
-                    this,
-                    Durations.format(closeTimeout),
-                    run.term.token());
-            run.failure = new TimeoutExceededException(
-                    "stopping the task of " + this + " in term " + run.term.token(),
-                    closeTimeout,
-                    "the task ignored the request to stop");
-            hanging.add(run);
-            release(run, run.failure);
-        }
+        hanging.add(run);
+        release(run, run.failure);
     }
 
     private void release(Run run, @Nullable Throwable failure) {
@@ -274,6 +314,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
             boolean isAbandoned = hanging.contains(run);
             setLastFailure(isAbandoned ? failure : null);
             stopped.complete(!isAbandoned);
+            finished.complete(null);
         } else if (!run.hasBegun || !isLastTerm(failure)) {
             // A term whose task never began is not the last one, whatever the requeue policy.
             setLastFailure(failure);
@@ -323,21 +364,22 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     @Override
     protected CompletableFuture<?> onClose() {
         isLeaving = true;
-        candidacy.leave();
+        CompletableFuture<Void> dequeued = candidacy.leave();
         Run run = current;
         if (run == null) {
             setLastFailure(null);
             stopped.complete(true);
+            finished.complete(null);
         } else if (finishOnClose && !closeTimeout.isZero()) {
             closeTimer.set(closeTimeout, () -> {
                 stop(run);
                 closeTimer.set(
-                        closeTimeout.compareTo(LAST_TIMEOUT) < 0 ? closeTimeout : LAST_TIMEOUT, () -> abandon(run));
+                        closeTimeout.compareTo(LAST_TIMEOUT) < 0 ? closeTimeout : LAST_TIMEOUT, () -> timedOut(run));
             });
         } else {
             stop(run);
         }
-        return stopped.thenCompose(inTime -> releaseLastTerm());
+        return CompletableFuture.allOf(dequeued, finished.thenCompose(done -> releaseLastTerm()));
     }
 
     @Override

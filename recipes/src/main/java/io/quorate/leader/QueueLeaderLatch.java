@@ -81,6 +81,13 @@ final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
     }
 
     @Override
+    void stepDownForUser(Term term) {
+        if (term.isHeld()) {
+            context().awaitRelease(term::release);
+        }
+    }
+
+    @Override
     public void elected(TicketLease ownership) {
         Term term = newTerm(ownership);
         if (isClosedByUser || isClosed()) {
@@ -122,7 +129,7 @@ final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
 
     @Override
     protected CompletableFuture<?> onClose() {
-        candidacy.leave();
+        CompletableFuture<Void> dequeued = candidacy.leave();
         setLastFailure(null);
         takeWaiters().forEach(this::admit);
         Term term = term();
@@ -133,7 +140,7 @@ final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
         } else if (isClosedByUser) {
             stepDown(term);
         }
-        return left.thenCompose(done -> releaseLastTerm());
+        return CompletableFuture.allOf(dequeued, left.thenCompose(done -> releaseLastTerm()));
     }
 
     private CompletableFuture<Leadership> newWaiter() {

@@ -3,6 +3,7 @@ package io.quorate.lease;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.OwnershipLostException;
 import io.quorate.TimeoutExceededException;
 import java.time.Duration;
@@ -20,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * cancellation, the client removes its ticket from the queue and repeats that until it succeeds or the session ends.
  * Waiters survive a lost connection. If their session ends, they join the queue again with the next one.
  *
+ * <p><b>Nested calls.</b> For locks, {@link #run} and {@link #call} are re-entrant: a nested call of the same thread,
+ * client and lock shares the token of the outer call, which releases the lock. A thread that writes may also read. A
+ * lease from {@link #acquire()} belongs to no thread, so a second acquisition waits for it. Semaphores and
+ * {@link #runAsync} are never re-entrant.
+ *
  * <p>Safe for use by many threads. Blocking methods must not be called on an event loop and throw
  * {@link IllegalStateException} there. The callbacks of leases do not run on one.
  *
@@ -33,6 +39,7 @@ public interface Acquirable<L extends LockLease> {
      *
      * @throws InterruptedException if the thread is interrupted while it waits
      * @throws BackendUnavailableException if no session could be opened
+     * @throws IllegalStateException if this thread holds the lock by a re-entrant call, and would wait for ever
      */
     L acquire() throws InterruptedException;
 
@@ -49,6 +56,7 @@ public interface Acquirable<L extends LockLease> {
      * @throws TimeoutExceededException without a cause if others hold it or wait for it, and with a
      *     {@link BackendUnavailableException} as its cause if the backend did not answer
      * @throws BackendUnavailableException if no session could be opened
+     * @throws IllegalStateException if the time is positive, and this thread would wait for its own re-entrant call
      */
     L acquire(Duration atMost) throws InterruptedException;
 
@@ -82,8 +90,11 @@ public interface Acquirable<L extends LockLease> {
     }
 
     /**
-     * Acquires a lease, runs the task on this thread, and releases it, whether the task returns or throws. The loss of
-     * the lease interrupts the task; this method clears that interrupt.
+     * Acquires a lease, runs the task on this thread, and releases it, whether the task returns or throws. It waits for
+     * the release as {@link LockLease#close()} does.
+     *
+     * <p>The loss of the lease interrupts the task; this method clears that interrupt. A closing client also interrupts
+     * the task, and keeps the lease until the task has ended, at most for its operation timeout.
      *
      * @param atMost how long to wait, as for {@link #acquire(Duration)}
      * @param task gets the lease, for its token and its guard. If it downgrades the lease, it must check and close the
@@ -92,6 +103,7 @@ public interface Acquirable<L extends LockLease> {
      * @throws InterruptedException if the thread is interrupted while it waits, or if the task throws it
      * @throws TimeoutExceededException if the time is over; the task has not begun then
      * @throws OwnershipLostException if the lease was lost before the task ended; the task may have had its effects
+     * @throws IllegalStateException if this thread holds the read lock and asks for the write lock
      * @throws BackendUnavailableException if no session could be opened
      */
     default <E extends Exception> void run(Duration atMost, Action<? super L, E> task) throws E, InterruptedException {
@@ -129,13 +141,8 @@ public interface Acquirable<L extends LockLease> {
      * @throws IllegalStateException if the task returns a {@link CompletionStage}, which the lease would not cover; use
      *     {@link #runAsync} for such a task
      */
-    default <T extends @Nullable Object, E extends Exception> T call(Duration atMost, Computation<? super L, T, E> task)
-            throws E, InterruptedException {
-        requireNonNull(task, "task");
-        try (L lease = acquire(atMost)) {
-            return new BlockingRun().call(lease, task);
-        }
-    }
+    <T extends @Nullable Object, E extends Exception> T call(Duration atMost, Computation<? super L, T, E> task)
+            throws E, InterruptedException;
 
     /** Calls a task as {@link #call(Duration, Computation)} does, and waits for the lease as long as it takes. */
     default <T extends @Nullable Object, E extends Exception> T call(Computation<? super L, T, E> task)
@@ -150,7 +157,8 @@ public interface Acquirable<L extends LockLease> {
      * <p>To give up, complete this very future by other means, such as {@code cancel} or {@code orTimeout}. A task that
      * has not begun then never does. A stage with a {@code cancel} method of its own, such as that of Reactor's
      * {@code toFuture()}, is cancelled. Cancelling a plain {@link CompletableFuture} would not stop its work, so it
-     * keeps the lease until it completes. The loss of the lease cancels any stage.
+     * keeps the lease until it completes. The loss of the lease cancels any stage. A closing client stops the task in
+     * the same way, and waits for it as for the task of {@link #run}.
      *
      * @param atMost how long to wait for the lease, as for {@link #acquire(Duration)}
      * @return the outcome of the task, or a failure as {@link #run} throws it. After the task, it waits up to a second
@@ -170,15 +178,17 @@ public interface Acquirable<L extends LockLease> {
      *
      * <p>To give up, complete this very future by other means, such as {@code cancel} or {@code orTimeout}. Nothing of
      * the attempt remains then. A future that is derived from it does not have this effect. If {@code cancel} returns
-     * false, the grant came first, and the caller must close it. Reactor and coroutines drop such a lease, so use
-     * {@link #runAsync} with them.
+     * false, the grant came first, and the caller must close it. A {@code get} that times out, Reactor and coroutines
+     * drop such a lease, and the lock stays taken. Applications therefore use {@link #runAsync}.
      */
+    @ForAuthors
     CompletableFuture<L> acquireAsync();
 
     /**
      * Acquires a lease without blocking if one is free, as {@link #tryAcquire()} does. The future behaves like that of
      * {@link #acquireAsync()}.
      */
+    @ForAuthors
     CompletableFuture<Optional<L>> tryAcquireAsync();
 
     /**

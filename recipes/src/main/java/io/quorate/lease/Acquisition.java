@@ -3,6 +3,8 @@ package io.quorate.lease;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionExpiredException;
+import io.quorate.Subscription;
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.WaitQueue.Observer;
@@ -13,6 +15,7 @@ import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,13 +44,16 @@ final class Acquisition<T> {
 
     private static final Logger log = EscapingLogger.of(Acquisition.class);
 
+    /** How long a thread waits for its own lease before a warning. It may have passed that lease to another thread. */
+    private static final Duration OWN_LEASE_WARNING = Duration.ofSeconds(3);
+
     private final RecipeContext context;
     private final TicketSpec spec;
     private final boolean isTry;
     private final Executor completion;
     private final Observer observer;
     private final Function<Optional<List<Ownership>>, T> toResult;
-    private final CompletableFuture<T> result = new Result();
+    private final CompletableFuture<T> result = new CompletableFuture<>();
     private volatile @Nullable Round round;
 
     /** Whether a ticket of the present round is in its queue and has had to wait for others. */
@@ -59,8 +65,11 @@ final class Acquisition<T> {
     /** Whether the result is, or is about to be, a grant. */
     private volatile boolean delivered;
 
-    /** Whether a lease of this client is ahead. */
-    private volatile boolean heldHere;
+    /** The thread that waits for a re-entrant lock; {@code null} for all other attempts. */
+    private volatile @Nullable Thread caller;
+
+    /** Whether a lease that {@link #caller} has acquired is ahead. */
+    private volatile boolean isBehindOwnLease;
 
     /**
      * Creates an attempt; {@link #begin()} makes it.
@@ -98,6 +107,34 @@ final class Acquisition<T> {
         });
         attempt();
         return result;
+    }
+
+    /** Makes the attempt for the calling thread, which blocks until the result arrives. */
+    CompletableFuture<T> beginBlocking() {
+        if (spec.isReentrant()) {
+            caller = Thread.currentThread();
+        }
+        return begin();
+    }
+
+    /**
+     * Returns a future that completes when the tickets of an attempt without a grant are gone. It never fails. Call it
+     * after the result has completed.
+     */
+    CompletableFuture<Void> whenLeft() {
+        Round last = round;
+        if (last == null || !result.isDone()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        try {
+            return CompletableFuture.supplyAsync(
+                            last::end, last.queues.session().eventLoop())
+                    .thenCompose(removals -> removals)
+                    .exceptionally(sessionEnded -> null);
+        } catch (RejectedExecutionException e) {
+            // The session has ended, and its tickets with it.
+            return CompletableFuture.completedFuture(null);
+        }
     }
 
     /** Returns the future that {@link #begin()} returns. */
@@ -180,7 +217,7 @@ final class Acquisition<T> {
         }
         Round next = new Round(queues);
         queued = false;
-        heldHere = false;
+        isBehindOwnLease = false;
         round = next;
         try {
             QueueSetting setting = spec.setting();
@@ -238,7 +275,10 @@ final class Acquisition<T> {
 
             @Override
             void hasToWait() {
-                heldHere |= queues.isHeldHere(queue);
+                Thread thread = caller;
+                if (thread != null && !isBehindOwnLease) {
+                    queues.acquiredBy(thread, queue).ifPresent(own -> waitsBehind(own, thread));
+                }
                 queued = true;
                 if (isTry) {
                     completeEmpty();
@@ -250,13 +290,16 @@ final class Acquisition<T> {
 
             @Override
             Ownership own(Ticket granted) {
-                return new Ownership(
+                Ownership created = new Ownership(
                         spec.description(),
                         queues.session(),
                         granted,
                         spec.policy(),
                         context.callbackExecutor(),
+                        context::awaitRelease,
                         cause -> ended(granted, cause));
+                created.acquirer = caller;
+                return created;
             }
 
             @Override
@@ -275,7 +318,7 @@ final class Acquisition<T> {
             void release() {
                 Ownership granted = ownership;
                 if (granted != null) {
-                    granted.closeAsync();
+                    removal = granted.closeAsync();
                 }
             }
 
@@ -294,10 +337,36 @@ final class Acquisition<T> {
             }
         }
 
+        private void waitsBehind(Ownership own, Thread thread) {
+            isBehindOwnLease = true;
+            if (isTry) {
+                return;
+            }
+            Subscription timer =
+                    context.schedule(OWN_LEASE_WARNING, () -> onEventLoopIfOpen(() -> warnOfOwnLease(own, thread)));
+            result.whenComplete((value, failure) -> timer.close());
+        }
+
+        private void warnOfOwnLease(Ownership own, Thread thread) {
+            if (!over && own.isHeld() && !own.hasWarned) {
+                own.hasWarned = true;
+                log.warn(
+                        "Thread {} has waited {} for {}: {}",
+                        thread.getName(),
+                        Durations.format(OWN_LEASE_WARNING),
+                        spec.description(),
+                        describeBlockers());
+            }
+        }
+
         /** Callable by any thread. */
         void checkSoon() {
+            onEventLoopIfOpen(this::giveUpIfBlocked);
+        }
+
+        private void onEventLoopIfOpen(Runnable task) {
             try {
-                queues.session().eventLoop().execute(this::giveUpIfBlocked);
+                queues.session().eventLoop().execute(task);
             } catch (RejectedExecutionException e) {
                 // That session has ended, and this round with it. The next round checks for itself.
             }
@@ -374,12 +443,16 @@ final class Acquisition<T> {
         /**
          * Cleans up after a result without a grant: leaves the queues, and releases a grant that is on its way to a
          * caller who has cancelled. If the result has a value instead, {@link Acquisition#deliver} releases that grant.
+         *
+         * @return completes when the tickets are gone
          */
-        void end() {
+        CompletableFuture<Void> end() {
             boolean wasOver = !giveUp();
             if (wasOver && result.isCompletedExceptionally()) {
                 parts.forEach(Part::release);
             }
+            return CompletableFuture.allOf(
+                    parts.stream().map(part -> part.removal).toArray(CompletableFuture<?>[]::new));
         }
 
         /** Leaves all queues and releases what is granted. Returns false if the round was over before. */
@@ -395,36 +468,6 @@ final class Acquisition<T> {
     }
 
     // ---- delivering the result
-
-    /**
-     * Logs a warning if the caller cancels this future after the grant, and the lease is still held after the operation
-     * timeout. The caller has then probably dropped the lease, as a Reactor timeout does. Releasing it would be unsafe,
-     * because callers also cancel a future whose lease they use.
-     *
-     * <p>Only {@code cancel(true)}, which Reactor calls, counts. The recipes pass {@code false}, and close a late
-     * grant.
-     */
-    private final class Result extends CompletableFuture<T> {
-
-        @Override
-        public boolean cancel(boolean mayInterruptIfRunning) {
-            boolean isCancelled = super.cancel(mayInterruptIfRunning);
-            Round granted = round;
-            if (!isCancelled && mayInterruptIfRunning && granted != null && granted.held.get()) {
-                var unused = context.schedule(context.operationTimeout(), () -> warnIfHeld(granted));
-            }
-            return isCancelled;
-        }
-
-        private void warnIfHeld(Round granted) {
-            if (granted.held.get()) {
-                log.warn(
-                        "This client still holds {}, whose future was cancelled after the grant. If a timeout"
-                                + " dropped the lease, evict it, and use runAsync instead of acquireAsync",
-                        spec.description());
-            }
-        }
-    }
 
     /**
      * Completes the result with a grant, or releases the grant: one that cannot be delivered would keep all others
@@ -529,8 +572,9 @@ final class Acquisition<T> {
 
     /** Returns which leases or waiters are ahead, in words. */
     String describeBlockers() {
-        return heldHere
-                ? "another lease of this client is ahead; leases are not re-entrant, so share one asJavaLock()"
+        return isBehindOwnLease
+                ? "this thread has acquired it before, and a lease from acquire is not re-entrant;"
+                        + " close that lease first, or use run or call for both"
                 : "others hold it or wait for it; wait longer, or list them with 'quorate who'";
     }
 }

@@ -10,7 +10,7 @@ import io.quorate.internal.UserCode;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
-import java.time.Duration;
+import io.quorate.recipe.RunningTasks;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -29,9 +29,6 @@ public final class AsyncRun<T extends @Nullable Object> {
 
     private static final Logger log = EscapingLogger.of(AsyncRun.class);
 
-    /** How long the result waits for the release, so that the caller's next request finds the lock free. */
-    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(1);
-
     private final RecipeContext context;
     private final Lease lease;
     private final Supplier<CompletableFuture<Void>> release;
@@ -42,6 +39,12 @@ public final class AsyncRun<T extends @Nullable Object> {
      * {@code cancel} may complete it before it stops the work, and the next holder must not begin until then.
      */
     private volatile CompletableFuture<Boolean> cancellation = CompletableFuture.completedFuture(true);
+
+    /** Completes when a closing client asks the task to stop. */
+    private final CompletableFuture<Void> closing = new CompletableFuture<>();
+
+    /** Keeps a closing client waiting until the task has ended. */
+    private volatile Subscription running = () -> {};
 
     /**
      * Creates a run; {@link #start} begins it.
@@ -66,6 +69,14 @@ public final class AsyncRun<T extends @Nullable Object> {
                 context.callbackExecutor()::executeNow, lease, () -> begin(task), refusal -> end(null, refusal));
     }
 
+    /** Begins the task as {@link #start} does. A closing client stops the task as {@link RunningTasks} describes. */
+    void startUntilClose(Supplier<? extends CompletionStage<T>> task) {
+        start(() -> {
+            running = RunningTasks.of(context).add(lease, null, () -> closing.complete(null));
+            return task.get();
+        });
+    }
+
     private void begin(Supplier<? extends CompletionStage<T>> task) {
         if (result.isDone()) {
             var unused = release.get();
@@ -87,7 +98,7 @@ public final class AsyncRun<T extends @Nullable Object> {
         loss.complete(lease.onLost(cause -> failIfLost(stage)));
         // A client that was closed during the call of the task runs no more callbacks.
         failIfLost(stage);
-        result.whenComplete((value, failure) -> {
+        CompletableFuture.anyOf(result, closing).whenComplete((value, failure) -> {
             cancellation = new CompletableFuture<>();
             stop(stage, lease);
             cancellation.complete(true);
@@ -98,6 +109,7 @@ public final class AsyncRun<T extends @Nullable Object> {
         OwnershipLostException lost = lossOf(lease, null);
         if (lost != null) {
             stop(stage, lease);
+            running.close();
             result.completeExceptionally(lost);
         }
     }
@@ -106,10 +118,11 @@ public final class AsyncRun<T extends @Nullable Object> {
         Throwable lost = lossOf(lease, failure);
         boolean isConnected = lease.state() == Lease.State.HELD;
         CompletableFuture<Void> released = release.get().copy();
+        running.close();
         released.whenComplete((done, never) -> CallbackExecutor.complete(
                 context.callbackExecutor()::executeNow, () -> complete(value, lost == null ? failure : lost)));
         if (isConnected && !released.isDone()) {
-            Subscription timer = context.schedule(RELEASE_TIMEOUT, () -> released.complete(null));
+            Subscription timer = context.schedule(RecipeContext.RELEASE_TIMEOUT, () -> released.complete(null));
             released.thenRun(timer::close);
         } else {
             released.complete(null);

@@ -2,44 +2,66 @@ package io.quorate.lease;
 
 import io.quorate.OwnershipLostException;
 import io.quorate.Subscription;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RunningTasks;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the task of {@link Acquirable#call} on the calling thread, and interrupts it if its lease is lost. The interrupt
- * is cleared when the task ends, so no later code sees it. One instance serves one call.
+ * Runs the task of {@link Acquirable#call} on the calling thread, and releases its lease. One instance serves one call.
+ *
+ * <p>The loss of the lease interrupts the task. The call reports the loss by an exception, so it clears that interrupt.
+ * A closing client also interrupts the task. That interrupt stays, because it is the caller's only sign that a task
+ * which has returned may have stopped early.
  */
 final class BlockingRun {
 
+    private final RecipeContext context;
     private final Thread thread = Thread.currentThread();
     private final ReentrantLock lock = new ReentrantLock();
     private boolean isOver;
-    private boolean hasInterrupted;
+    private boolean clearsInterrupt;
 
-    <L extends Lease, T extends @Nullable Object, E extends Exception> T call(
+    BlockingRun(RecipeContext context) {
+        this.context = context;
+    }
+
+    <L extends LockLease, T extends @Nullable Object, E extends Exception> T call(
             L lease, Acquirable.Computation<? super L, T, E> task) throws E, InterruptedException {
-        Subscription loss = lease.onLost(cause -> interrupt());
+        Subscription loss = () -> {};
+        Subscription running = () -> {};
         try {
-            T value;
-            try {
-                value = task.call(lease);
-            } catch (Exception e) {
-                // An interrupted task may end with any exception.
-                ensureNotLost(lease, e);
-                throw e;
-            }
+            running = RunningTasks.of(context).add(lease, thread, () -> interrupt(false));
+            // A nested call may have lost its outer lock while it waited for a further one.
             ensureNotLost(lease, null);
-            if (value instanceof CompletionStage) {
-                // A completed stage is refused too, so that the mistake shows in the first test.
-                throw new IllegalStateException("the task has returned a future, whose work would continue after the"
-                        + " release of the lease; use runAsync instead of call");
-            }
-            return value;
+            loss = lease.onLost(cause -> interrupt(true));
+            return compute(lease, task);
         } finally {
             loss.close();
             leave();
+            lease.close();
+            running.close();
         }
+    }
+
+    private static <L extends Lease, T extends @Nullable Object, E extends Exception> T compute(
+            L lease, Acquirable.Computation<? super L, T, E> task) throws E, InterruptedException {
+        T value;
+        try {
+            value = task.call(lease);
+        } catch (Exception e) {
+            // An interrupted task may end with any exception.
+            ensureNotLost(lease, e);
+            throw e;
+        }
+        ensureNotLost(lease, null);
+        if (value instanceof CompletionStage) {
+            // A completed stage is refused too, so that the mistake shows in the first test.
+            throw new IllegalStateException("the task has returned a future, whose work would continue after the"
+                    + " release of the lease; use runAsync instead of call");
+        }
+        return value;
     }
 
     private static void ensureNotLost(Lease lease, @Nullable Exception failure) {
@@ -49,11 +71,11 @@ final class BlockingRun {
         }
     }
 
-    private void interrupt() {
+    private void interrupt(boolean isLoss) {
         lock.lock();
         try {
             if (!isOver && !thread.isInterrupted()) {
-                hasInterrupted = true;
+                clearsInterrupt |= isLoss;
                 thread.interrupt();
             }
         } finally {
@@ -65,7 +87,7 @@ final class BlockingRun {
         lock.lock();
         try {
             isOver = true;
-            if (hasInterrupted) {
+            if (clearsInterrupt) {
                 Thread.interrupted();
             }
         } finally {

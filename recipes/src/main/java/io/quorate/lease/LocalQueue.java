@@ -154,7 +154,7 @@ final class LocalQueue implements QueueTracker.Listener {
             waiter.withdrawal.run();
         } else {
             boolean first = isFirst(ticket);
-            release(ticket);
+            waiter.removal = release(ticket);
             if (first) {
                 evaluate();
             }
@@ -165,10 +165,10 @@ final class LocalQueue implements QueueTracker.Listener {
         return !waiting.isEmpty() && waiting.firstKey() == ticket.revision();
     }
 
-    private void release(Ticket ticket) {
+    private CompletableFuture<Void> release(Ticket ticket) {
         waiting.remove(ticket.revision());
         tracker.forget(ticket.place());
-        session.dequeue(ticket);
+        return session.dequeue(ticket);
     }
 
     /** Returns how many tickets are known: those of the session, and those ahead of them. */
@@ -176,9 +176,11 @@ final class LocalQueue implements QueueTracker.Listener {
         return tracker.size();
     }
 
-    /** Returns whether the session holds a lease here. */
-    boolean isHeldHere() {
-        return owned.values().stream().anyMatch(Ownership::isHeld);
+    /** Returns a lease that a thread has acquired here, and that is still held. */
+    Optional<Ownership> acquiredBy(Thread thread) {
+        return owned.values().stream()
+                .filter(ownership -> thread.equals(ownership.acquirer) && ownership.isHeld())
+                .findFirst();
     }
 
     /** Returns whether this process has neither a waiter nor a holder here. */

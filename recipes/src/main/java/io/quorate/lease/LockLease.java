@@ -19,7 +19,13 @@ public interface LockLease extends Lease, AutoCloseable {
      */
     CompletableFuture<Void> closeAsync();
 
-    /** Releases the lock as {@link #closeAsync()} does, without waiting for the backend. */
+    /**
+     * Releases the lock as {@link #closeAsync()} does, and waits for the backend, so that other clients find the lock
+     * free when this returns. Never fails.
+     *
+     * <p>The wait lasts one second at most. There is none without a connection, on an interrupted thread, on the
+     * client's event loop, or if the lease is lost. The release then continues in the background.
+     */
     @Override
     void close();
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Guard;
 import io.quorate.Subscription;
 import io.quorate.lease.Lease.LossCause;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.SerialExecutor;
 import java.time.Duration;
 import java.util.List;
@@ -19,12 +20,14 @@ import java.util.function.Consumer;
  */
 final class MultiLease extends ForwardingLease implements LockLease {
 
-    private final List<Ownership> parts;
+    private final RecipeContext context;
+    private final List<? extends TicketLease> parts;
 
-    MultiLease(String description, List<Ownership> parts) {
+    MultiLease(RecipeContext context, String description, List<? extends TicketLease> parts) {
         super(description, parts.get(0));
+        this.context = context;
         this.parts = parts;
-        Consumer<LossCause> releaseTheRest = cause -> close();
+        Consumer<LossCause> releaseTheRest = cause -> closeAsync();
         parts.forEach(part -> part.onLost(releaseTheRest));
     }
 
@@ -32,7 +35,7 @@ final class MultiLease extends ForwardingLease implements LockLease {
     public Lease.State state() {
         // Relies on the order of the constants: HELD, SUSPENDED, RELEASED, LOST.
         Lease.State worst = Lease.State.HELD;
-        for (Ownership part : parts) {
+        for (TicketLease part : parts) {
             Lease.State state = part.state();
             worst = state.compareTo(worst) > 0 ? state : worst;
         }
@@ -41,24 +44,27 @@ final class MultiLease extends ForwardingLease implements LockLease {
 
     @Override
     public boolean isHeld() {
-        return parts.stream().allMatch(Ownership::isHeld);
+        return parts.stream().allMatch(TicketLease::isHeld);
     }
 
     @Override
     public void ensureHeld() {
         // A loss releases the other parts, so only the lost one knows the cause.
-        parts.stream().filter(part -> part.state() == Lease.State.LOST).forEach(Ownership::ensureHeld);
-        parts.forEach(Ownership::ensureHeld);
+        parts.stream().filter(part -> part.state() == Lease.State.LOST).forEach(TicketLease::ensureHeld);
+        parts.forEach(TicketLease::ensureHeld);
     }
 
     @Override
     public Duration remaining() {
-        return parts.stream().map(Ownership::remaining).min(Duration::compareTo).orElseThrow();
+        return parts.stream()
+                .map(TicketLease::remaining)
+                .min(Duration::compareTo)
+                .orElseThrow();
     }
 
     @Override
     public Guard guard() {
-        return Guard.allOf(parts.stream().map(Ownership::guard).toList());
+        return Guard.allOf(parts.stream().map(TicketLease::guard).toList());
     }
 
     @Override
@@ -80,10 +86,15 @@ final class MultiLease extends ForwardingLease implements LockLease {
 
     @Override
     public Subscription onRevokeRequested(Consumer<LockLease.RevocationRequest> callback) {
-        SerialExecutor shared = parts.get(0).callbacks();
-        return all(parts.stream()
-                .map(part -> part.onRevokeRequested(this, shared, callback))
-                .toList());
+        requireNonNull(callback, "callback");
+        // Each part has an executor of its own, but the user receives one call at a time.
+        SerialExecutor shared = new SerialExecutor(description(), Runnable::run);
+        Consumer<LockLease.RevocationRequest> whileHeld = request -> shared.execute(() -> {
+            if (isHeld()) {
+                callback.accept(request);
+            }
+        });
+        return all(parts.stream().map(part -> part.onRevokeRequested(whileHeld)).toList());
     }
 
     private static Subscription all(List<Subscription> subscriptions) {
@@ -92,11 +103,16 @@ final class MultiLease extends ForwardingLease implements LockLease {
 
     @Override
     public CompletableFuture<Void> closeAsync() {
-        return CompletableFuture.allOf(parts.stream().map(Ownership::closeAsync).toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(
+                parts.stream().map(TicketLease::closeAsync).toArray(CompletableFuture<?>[]::new));
     }
 
     @Override
     public void close() {
-        parts.forEach(Ownership::closeAsync);
+        if (state() == Lease.State.LOST) {
+            closeAsync();
+        } else {
+            context.awaitRelease(this::closeAsync);
+        }
     }
 }

@@ -27,6 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ final class Ownership implements TicketLease {
     private final Ticket ticket;
     private final SuspensionPolicy policy;
     private final Executor callbackExecutor;
+    private final Consumer<Supplier<CompletableFuture<Void>>> awaitRelease;
     private final Listeners<LossCause> loss;
     private final Consumer<LossCause> onEnd;
 
@@ -68,6 +70,13 @@ final class Ownership implements TicketLease {
     /** Runs when the ticket is removed; touched on the event loop only. */
     private Runnable onRemoved = () -> {};
 
+    /** The thread that has acquired a lock by a blocking call, for diagnosis only; touched on the event loop only. */
+    @Nullable
+    Thread acquirer;
+
+    /** Whether the log says that {@link #acquirer} waits for this lease; touched on the event loop only. */
+    boolean hasWarned;
+
     /** The timer of {@link #awaitDeadline()}; touched on the event loop only. */
     private @Nullable Subscription deadline;
 
@@ -76,6 +85,8 @@ final class Ownership implements TicketLease {
      *
      * @param description the held thing in words, for error messages
      * @param callbackExecutor where callbacks run, one at a time
+     * @param awaitRelease begins a release and waits for it, as {@link io.quorate.recipe.RecipeContext#awaitRelease}
+     *     does
      * @param onEnd called once when the ownership ends, also by a release. The thread that ends it calls this after it
      *     has changed the state and requested the removal of the ticket. It must not wait
      */
@@ -85,12 +96,14 @@ final class Ownership implements TicketLease {
             Ticket ticket,
             SuspensionPolicy policy,
             Executor callbackExecutor,
+            Consumer<Supplier<CompletableFuture<Void>>> awaitRelease,
             Consumer<LossCause> onEnd) {
         this.description = description;
         this.session = session;
         this.ticket = ticket;
         this.policy = policy;
         this.callbackExecutor = callbackExecutor;
+        this.awaitRelease = awaitRelease;
         this.loss = new Listeners<>(description, callback -> callbacks().execute(callback));
         this.onEnd = onEnd;
     }
@@ -106,6 +119,11 @@ final class Ownership implements TicketLease {
         this.onRemoving = onRemoving;
         this.onRemoved = onRemoved;
         awaitDeadline();
+    }
+
+    /** Returns the held thing in words. */
+    String description() {
+        return description;
     }
 
     @Override
@@ -241,10 +259,12 @@ final class Ownership implements TicketLease {
         return release().copy();
     }
 
-    /** Sends the release from the calling thread if that needs no waiting, so that no other thread has to wake up. */
     @Override
     public void close() {
-        session.eventLoop().runUntil(this::release, Duration.ZERO);
+        // The backend may be unreachable if the lease is lost, and the holder has nothing to hand over.
+        if (state() != Lease.State.LOST) {
+            awaitRelease.accept(this::release);
+        }
     }
 
     private CompletableFuture<Void> release() {
@@ -347,7 +367,10 @@ final class Ownership implements TicketLease {
 
     private OwnershipLostException lostException() {
         // isHeld() has returned false, so it has set the cause.
-        String cause = lossCause().map(LossCause::description).orElse("it is not held");
-        return new OwnershipLostException(description, token(), cause);
+        return lostBy(lossCause().orElseThrow());
+    }
+
+    OwnershipLostException lostBy(LossCause cause) {
+        return new OwnershipLostException(description, token(), cause.description());
     }
 }

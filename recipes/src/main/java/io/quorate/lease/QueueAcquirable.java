@@ -4,23 +4,28 @@ import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.Key;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.internal.Durations;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.RecipeContext;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the blocking and asynchronous forms of acquiring. Each call begins one {@link Acquisition}. Immutable.
+ * Implements the blocking and asynchronous forms of acquiring. Each call begins one {@link Acquisition}, unless it
+ * re-enters locks that its thread owns. Immutable.
  *
  * <p>A timed wait has two phases. When the time is over, {@link #endWait} lets the acquisition ask the backend whether
  * others are still ahead. An empty result says that they are ({@link #busy}). If the backend does not answer in the
@@ -34,10 +39,10 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
     private final RecipeContext context;
     private final TicketSpec spec;
 
-    /** Makes the user's lease from the ownerships, one for each queue. */
-    private final Function<List<Ownership>, L> toLease;
+    /** Makes the user's lease from the leases of the tickets, one for each queue. */
+    private final Function<List<? extends TicketLease>, L> toLease;
 
-    QueueAcquirable(RecipeContext context, TicketSpec spec, Function<List<Ownership>, L> toLease) {
+    QueueAcquirable(RecipeContext context, TicketSpec spec, Function<List<? extends TicketLease>, L> toLease) {
         this.context = context;
         this.spec = spec;
         this.toLease = toLease;
@@ -45,15 +50,22 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
 
     @Override
     public L acquire() throws InterruptedException {
-        return context.awaitForever(waiting(Runnable::run)::begin);
+        refuseEndlessWait();
+        return context.awaitForever(waiting(Runnable::run)::beginBlocking);
     }
 
     @Override
     public L acquire(Duration atMost) throws InterruptedException {
-        requireNonNull(atMost, "atMost");
-        Acquisition<Optional<L>> acquisition = timed(atMost);
-        Optional<L> lease = isPositive(atMost) ? awaitTurn(acquisition, atMost) : awaitTry(acquisition);
-        return lease.orElseThrow(() -> busy(acquisition, atMost));
+        if (isPositive(requireNonNull(atMost, "atMost"))) {
+            refuseEndlessWait();
+        }
+        return await(timed(spec, atMost, toLease::apply), atMost, LockLease::closeAsync);
+    }
+
+    private void refuseEndlessWait() {
+        if (spec.isReentrant()) {
+            ThreadHolds.of(context).refuseEndlessWait(spec);
+        }
     }
 
     @Override
@@ -61,28 +73,104 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
         return awaitTry(trying(Runnable::run));
     }
 
-    private Optional<L> awaitTry(Acquisition<Optional<L>> acquisition) throws InterruptedException {
+    @Override
+    public <T extends @Nullable Object, E extends Exception> T call(Duration atMost, Computation<? super L, T, E> task)
+            throws E, InterruptedException {
+        requireNonNull(task, "task");
+        if (!spec.isReentrant()) {
+            return new BlockingRun(context).call(acquire(atMost), task);
+        }
+        List<Hold> holds = hold(atMost);
+        try {
+            return new BlockingRun(context).call(leaseOf(holds), task);
+        } finally {
+            // After a downgrade, a hold remains as the read lease. That lease may move to another thread.
+            holds.forEach(Hold::disown);
+        }
+    }
+
+    /** See {@link WaitQueue#tryHold}. */
+    Optional<L> tryHold(Duration atMost) throws InterruptedException {
+        try {
+            return Optional.of(leaseOf(hold(atMost)));
+        } catch (TimeoutExceededException e) {
+            if (e.getCause() != null) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Re-enters the queues that this thread owns, and acquires the others. */
+    private List<Hold> hold(Duration atMost) throws InterruptedException {
+        requireNonNull(atMost, "atMost");
+        context.ensureNotInEventLoop();
+        ThreadHolds record = ThreadHolds.of(context);
+        Map<Key, Hold> outer = record.outer(spec);
+        List<Key> missing = new ArrayList<>(spec.queues());
+        missing.removeAll(outer.keySet());
+        List<Ownership> granted = missing.isEmpty()
+                ? List.of()
+                : await(
+                        timed(spec.withQueues(missing), atMost, all -> all),
+                        atMost,
+                        late -> late.forEach(Ownership::closeAsync));
+        return record.add(spec, outer, granted);
+    }
+
+    private L leaseOf(List<Hold> holds) {
+        try {
+            return toLease.apply(holds);
+        } catch (Throwable e) {
+            holds.forEach(Hold::closeAsync);
+            throw e;
+        }
+    }
+
+    /** Makes a timed attempt. If an interrupt meets the grant, the given action releases it. */
+    private <T> T await(Acquisition<Optional<T>> acquisition, Duration atMost, Consumer<T> release)
+            throws InterruptedException {
+        Optional<T> grant = isPositive(atMost) ? awaitTurn(acquisition, atMost, release) : awaitTry(acquisition);
+        return grant.orElseThrow(() -> busy(acquisition, atMost));
+    }
+
+    private <T> Optional<T> awaitTry(Acquisition<Optional<T>> acquisition) throws InterruptedException {
         Duration timeout = context.operationTimeout();
-        return context.await(timeout, acquisition::begin, () -> unanswered(acquisition, timeout));
+        return leaveIfEmpty(
+                acquisition,
+                context.await(timeout, acquisition::beginBlocking, () -> unanswered(acquisition, timeout)));
     }
 
     /** Waits for others, and then for the backend's answer. Sets no timer, which would slow down a free lock. */
-    private Optional<L> awaitTurn(Acquisition<Optional<L>> acquisition, Duration atMost) throws InterruptedException {
-        CompletableFuture<Optional<L>> grant = acquisition.result();
+    private <T> Optional<T> awaitTurn(Acquisition<Optional<T>> acquisition, Duration atMost, Consumer<T> release)
+            throws InterruptedException {
+        CompletableFuture<Optional<T>> grant = acquisition.result();
         try {
             try {
                 // On a timeout, await cancels only the copy and throws the given exception. The attempt continues.
-                return context.await(atMost, () -> acquisition.begin().copy(), CancellationException::new);
+                return context.await(atMost, () -> acquisition.beginBlocking().copy(), CancellationException::new);
             } catch (CancellationException waitIsOver) {
                 Duration extra = endWait(acquisition, atMost);
-                return context.await(extra, () -> grant, () -> unanswered(acquisition, atMost.plus(extra)));
+                return leaveIfEmpty(
+                        acquisition,
+                        context.await(extra, () -> grant, () -> unanswered(acquisition, atMost.plus(extra))));
             }
         } catch (InterruptedException e) {
             if (!grant.cancel(false)) {
-                grant.thenAccept(late -> late.ifPresent(LockLease::closeAsync));
+                grant.thenAccept(late -> late.ifPresent(release));
             }
             throw e;
         }
+    }
+
+    /**
+     * Waits until the tickets of a caller that has given up are gone, because other clients would take it for a waiter.
+     */
+    private <T> Optional<T> leaveIfEmpty(Acquisition<?> acquisition, Optional<T> grant) {
+        if (grant.isEmpty()) {
+            context.awaitRelease(acquisition::whenLeft);
+        }
+        return grant;
     }
 
     /** Ends the wait for others, and returns how much longer the backend may take to answer. */
@@ -112,7 +200,7 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
         requireNonNull(task, "task");
         Duration wait = isPositive(atMost) ? atMost : Duration.ZERO;
         CompletableFuture<T> result = new CompletableFuture<>();
-        Acquisition<Optional<L>> acquisition = timed(wait);
+        Acquisition<Optional<L>> acquisition = timed(spec, wait, toLease::apply);
         CompletableFuture<Optional<L>> grant = acquisition.result();
         // The timer comes first: if it cannot be set, no ticket exists yet.
         after(wait, grant, () -> {
@@ -123,7 +211,7 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
         acquisition.begin().whenComplete((granted, failure) -> {
             if (failure == null && granted.isPresent()) {
                 L lease = granted.get();
-                new AsyncRun<>(context, lease, lease::closeAsync, result).start(() -> task.apply(lease));
+                new AsyncRun<>(context, lease, lease::closeAsync, result).startUntilClose(() -> task.apply(lease));
             } else {
                 Throwable cause = failure == null ? busy(acquisition, atMost) : failure;
                 CallbackExecutor.complete(
@@ -154,22 +242,24 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
     }
 
     /** Without time to wait, the attempt is a try, which takes no ticket of a busy lock. */
-    private Acquisition<Optional<L>> timed(Duration atMost) {
-        return acquisition(!isPositive(atMost), Runnable::run, ownerships -> ownerships.map(toLease));
+    private <T> Acquisition<Optional<T>> timed(
+            TicketSpec tickets, Duration atMost, Function<List<Ownership>, T> toGrant) {
+        return acquisition(tickets, !isPositive(atMost), Runnable::run, ownerships -> ownerships.map(toGrant));
     }
 
     private Acquisition<L> waiting(Executor completion) {
         // An attempt that waits has no other result than a lease.
-        return acquisition(false, completion, ownerships -> toLease.apply(ownerships.orElseThrow()));
+        return acquisition(spec, false, completion, ownerships -> toLease.apply(ownerships.orElseThrow()));
     }
 
     private Acquisition<Optional<L>> trying(Executor completion) {
-        return acquisition(true, completion, ownerships -> ownerships.map(toLease));
+        return acquisition(spec, true, completion, ownerships -> ownerships.map(toLease));
     }
 
     private <T> Acquisition<T> acquisition(
-            boolean isTry, Executor completion, Function<Optional<List<Ownership>>, T> toResult) {
-        return new Acquisition<>(context, spec, isTry, completion, LockObservation.of(spec.name(), context), toResult);
+            TicketSpec tickets, boolean isTry, Executor completion, Function<Optional<List<Ownership>>, T> toResult) {
+        return new Acquisition<>(
+                context, tickets, isTry, completion, LockObservation.of(spec.name(), context), toResult);
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -61,10 +62,9 @@ final class SessionQueues {
         return local == null ? 0 : local.size();
     }
 
-    /** Returns whether the session holds a lease in a queue. */
-    boolean isHeldHere(Key queue) {
-        LocalQueue local = locals.get(queue);
-        return local != null && local.isHeldHere();
+    /** Returns a lease that a thread has acquired in a queue, and that is still held. */
+    Optional<Ownership> acquiredBy(Thread thread, Key queue) {
+        return Optional.ofNullable(locals.get(queue)).flatMap(local -> local.acquiredBy(thread));
     }
 
     /**

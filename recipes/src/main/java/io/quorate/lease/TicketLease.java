@@ -1,6 +1,5 @@
 package io.quorate.lease;
 
-import io.quorate.CommitResult;
 import io.quorate.ForAuthors;
 import io.quorate.Guard;
 import io.quorate.spi.Session;
@@ -12,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * {@link WaitQueue#wrapping} and {@link ForwardingLease}. Safe for use by many threads.
  */
 @ForAuthors
-public sealed interface TicketLease extends LockLease permits Ownership {
+public sealed interface TicketLease extends LockLease permits Ownership, Hold {
 
     /** Returns the session that owns the ticket. */
     Session session();
@@ -32,7 +31,7 @@ public sealed interface TicketLease extends LockLease permits Ownership {
      *
      * @param note replaces the note of the ticket
      */
-    CompletableFuture<CommitResult> share(TicketNote note);
+    CompletableFuture<?> share(TicketNote note);
 
     /**
      * Returns a guard that holds only as long as the ticket is exactly as it was taken: not deleted, and not shared.

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param rule decides when a ticket is granted
  * @param setting the entry on which the rule depends, or {@code null}
  * @param policy what the lease does while its session is suspended
+ * @param isReentrant whether the nested calls of a thread share a lease
  */
 record TicketSpec(
         String name,
@@ -27,13 +28,18 @@ record TicketSpec(
         Bytes note,
         GrantRule rule,
         @Nullable QueueSetting setting,
-        SuspensionPolicy policy) {
+        SuspensionPolicy policy,
+        boolean isReentrant) {
 
     TicketSpec withLabel(String other) {
-        return new TicketSpec(name, description, queues, other, note, rule, setting, policy);
+        return new TicketSpec(name, description, queues, other, note, rule, setting, policy, isReentrant);
     }
 
     TicketSpec withQueues(List<Key> others) {
-        return new TicketSpec(name, description, List.copyOf(others), label, note, rule, setting, policy);
+        return new TicketSpec(name, description, List.copyOf(others), label, note, rule, setting, policy, isReentrant);
+    }
+
+    Contender.Mode mode() {
+        return rule.mode(label);
     }
 }

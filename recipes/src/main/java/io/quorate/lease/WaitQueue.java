@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -146,6 +147,46 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
     }
 
     @Override
+    public final <T extends @Nullable Object, E extends Exception> T call(
+            Duration atMost, Computation<? super LockLease, T, E> task) throws E, InterruptedException {
+        return acquirable.call(atMost, task);
+    }
+
+    /**
+     * Acquires a lease that belongs to the calling thread until it is closed, for a framework that cannot wrap its work
+     * in {@link #call}. It nests with {@code call} and {@link #asJavaLock()} in any order. Any thread may close it.
+     * Otherwise like {@link #tryAcquire(Duration)}.
+     *
+     * @throws io.quorate.OwnershipLostException if this thread has lost the lease of an outer call
+     * @throws IllegalStateException if this queue is not {@linkplain Builder#reentrant re-entrant}
+     */
+    public final Optional<LockLease> tryHold(Duration atMost) throws InterruptedException {
+        ensureReentrant();
+        return acquirable.tryHold(atMost);
+    }
+
+    /** Returns whether a re-entrant call of this thread holds this queue, or has held it until a loss. */
+    public final boolean isOwnedByCurrentThread() {
+        return ThreadHolds.of(context).owns(queue());
+    }
+
+    /**
+     * Returns this queue as a {@link Lock}.
+     *
+     * @throws IllegalStateException if this queue is not {@linkplain Builder#reentrant re-entrant}
+     */
+    public final Lock asJavaLock() {
+        ensureReentrant();
+        return new JavaLockView(acquirable, queue(), ThreadHolds.of(context));
+    }
+
+    private void ensureReentrant() {
+        if (!spec.isReentrant()) {
+            throw new IllegalStateException(this + " cannot belong to a thread; build it with reentrant()");
+        }
+    }
+
+    @Override
     public final CompletableFuture<LockLease> acquireAsync() {
         return acquirable.acquireAsync();
     }
@@ -196,7 +237,9 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
             throw new IllegalArgumentException(printable("each queue must occur once, but they are " + queues));
         }
         return new QueueAcquirable<>(
-                context, spec.withQueues(queues), ownerships -> new MultiLease(spec.description(), ownerships));
+                context,
+                spec.withQueues(queues),
+                ownerships -> new MultiLease(context, spec.description(), ownerships));
     }
 
     /**
@@ -294,9 +337,16 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
             this.lease = acquisition.begin();
         }
 
-        /** Returns the result, which usually completes on the event loop. Cancel it to leave the queue. */
+        /** Returns the result, which usually completes on the event loop. */
         public CompletableFuture<TicketLease> lease() {
             return lease;
+        }
+
+        /**
+         * Leaves the queue unless the lease is granted. The future completes when the ticket is gone; it never fails.
+         */
+        public CompletableFuture<Void> cancel() {
+            return lease.cancel(false) ? acquisition.whenLeft() : CompletableFuture.completedFuture(null);
         }
 
         /** Returns whether the ticket is in the queue behind others, and its session is connected. */
@@ -347,6 +397,7 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
         private TicketNote fields = TicketNote.ownedBy("");
         private @Nullable QueueSetting setting;
         private SuspensionPolicy suspensionPolicy = SuspensionPolicy.UNTIL_DEADLINE;
+        private boolean isReentrant;
 
         private Builder(String name, Key queue) {
             this.name = requireNonNull(name, "name");
@@ -406,6 +457,16 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
         }
 
         /**
+         * Lets the nested calls of a thread share one lease, as {@link Acquirable} describes. The rule's
+         * {@linkplain GrantRule#mode mode} of a label decides: an exclusive lease serves each nested call, and a shared
+         * one serves the shared calls. By default, each call takes a ticket of its own.
+         */
+        public Builder reentrant() {
+            this.isReentrant = true;
+            return this;
+        }
+
+        /**
          * Returns the queue. Sends no request.
          *
          * @throws io.quorate.SessionClosedException if the client is closed
@@ -423,7 +484,8 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
                     fields.withOwner(context.sessionOptions().ownerName()).toBytes(),
                     rule,
                     setting,
-                    suspensionPolicy);
+                    suspensionPolicy,
+                    isReentrant);
         }
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.spi.Ticket;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,9 @@ abstract class Waiter {
 
     /** Whether the ticket was seen over the present connection. */
     boolean seen;
+
+    /** Completes when the ticket is gone, if the waiter has left the queue without a grant. */
+    CompletableFuture<?> removal = CompletableFuture.completedFuture(null);
 
     private boolean ended;
 

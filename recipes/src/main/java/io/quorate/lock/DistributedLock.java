@@ -23,7 +23,7 @@ import java.util.concurrent.locks.Lock;
  *
  * <p>The backend decides the order of the waiters. An uncontended acquisition is one round trip, a hand-over one
  * notification. This object holds nothing: it is a name with methods, cheap to create and safe for use by many threads.
- * Each acquisition returns its own lease, so the lock is not re-entrant; see {@link #asJavaLock()}.
+ * {@link #run}, {@link #call} and {@link #asJavaLock()} are re-entrant, and {@link #acquire()} is not.
  */
 public interface DistributedLock extends Acquirable<LockLease>, Contended {
 
@@ -52,16 +52,15 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
     }
 
     /**
-     * Returns a new view of this lock as a {@link Lock}: owned by a thread, without conditions, and re-entrant through
-     * the same view only.
+     * Returns this lock as a {@link Lock}: owned by a thread, fair, and without conditions. It is re-entrant together
+     * with {@link #run}, {@link #call} and all other views of the same name and client.
      *
-     * <p>The threads of this process compete locally for the view, and only the winner joins the queue in the backend.
-     * So create one view and share it. {@code unlock} throws {@link io.quorate.OwnershipLostException} if the lease was
-     * lost in the meantime: another holder may have worked at the same time. Use the leases of this interface for
-     * fencing and guarded writes.
+     * <p>{@code unlock} waits for the release as {@link LockLease#close()} does. It throws
+     * {@link io.quorate.OwnershipLostException} if the lease was lost in the meantime: another holder may have worked
+     * at the same time. Use the leases of this interface for fencing and guarded writes.
      *
-     * <p>{@code tryLock} returns false only if others hold the lock or wait for it, including other threads in this
-     * view. If the backend does not answer, it throws as {@link #tryAcquire(java.time.Duration)} does.
+     * <p>{@code tryLock} returns false only if other threads or clients hold the lock or wait for it. If the backend
+     * does not answer, it throws as {@link #tryAcquire(java.time.Duration)} does.
      */
     Lock asJavaLock();
 

@@ -32,9 +32,9 @@ import java.util.concurrent.CompletableFuture;
  * commit with the guard of a read lease happens only while that lease is held, so no writer has changed what was read
  * under it. Other readers may commit at the same time.
  *
- * <p>The lock is not re-entrant, and a read lease cannot become a write lease: two readers that tried would wait for
- * each other. Release it, acquire the lock for writing, and read again. For the other direction see
- * {@link WriteLease#downgrade()}.
+ * <p>{@code run} and {@code call} are re-entrant, and a thread that writes may also read. A read lease cannot become a
+ * write lease, because two readers that tried would wait for each other. Release it, acquire the lock for writing, and
+ * read again. For the other direction see {@link WriteLease#downgrade()}.
  *
  * <p>It shares nothing with a lock of the same name from {@link io.quorate.Quorate#lock(String)}.
  */
@@ -79,7 +79,8 @@ public interface DistributedReadWriteLock extends Contended {
          * right behind it enter.
          *
          * <p>The new lease has the same ticket and therefore the same token. A new token would be greater than those of
-         * the writers that wait behind it and write later.
+         * the writers that wait behind it and write later. In a nested call, readers enter only when no outer call
+         * writes any more.
          *
          * <p>If the downgrade fails, the client gives up the lock. This lease is then lost, so {@code run} and
          * {@code call} throw an {@link io.quorate.OwnershipLostException}.
@@ -95,6 +96,7 @@ public interface DistributedReadWriteLock extends Contended {
          * Turns this lease into one for reading, without blocking. The future completes on the callback executor of the
          * client; if it fails, or is completed by other means, the lock is lost. See {@link #downgrade()}.
          */
+        @ForAuthors
         CompletableFuture<LockLease> downgradeAsync();
     }
 

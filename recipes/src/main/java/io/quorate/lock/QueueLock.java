@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.locks.Lock;
 
 /**
  * Implements {@link DistributedLock} as a {@link WaitQueue} with the default rule: each acquisition appends an entry (a
@@ -22,15 +21,13 @@ import java.util.concurrent.locks.Lock;
  */
 final class QueueLock extends WaitQueue implements DistributedLock {
 
-    private final RecipeContext context;
-
     QueueLock(RecipeContext context, String name, SuspensionPolicy policy) {
         super(
                 WaitQueue.builder(name, RecipeKeys.ofAnyName(context, ROOT, name))
                         .description("lock '" + name + "'")
+                        .reentrant()
                         .suspensionPolicy(policy),
                 context);
-        this.context = context;
     }
 
     /** Returns several locks as one, whose tickets one commit takes. */
@@ -44,13 +41,9 @@ final class QueueLock extends WaitQueue implements DistributedLock {
         List<Key> keys = List.copyOf(queues.values());
         return WaitQueue.builder(String.join(" ", queues.keySet()), keys.get(0))
                 .description("locks " + queues.keySet())
+                .reentrant()
                 .suspensionPolicy(policy)
                 .build(context)
                 .togetherWith(keys.subList(1, keys.size()));
-    }
-
-    @Override
-    public Lock asJavaLock() {
-        return new JavaLockView(this, context.ticker());
     }
 }

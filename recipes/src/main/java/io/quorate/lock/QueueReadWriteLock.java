@@ -22,6 +22,7 @@ final class QueueReadWriteLock extends WaitQueue implements DistributedReadWrite
                         .description(describe(name))
                         .rule(new ReadWriteRule())
                         .label(ReadWriteRule.WRITE)
+                        .reentrant()
                         .suspensionPolicy(policy),
                 context);
         this.readLock = withLabel(ReadWriteRule.READ);

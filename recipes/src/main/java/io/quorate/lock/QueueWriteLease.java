@@ -159,7 +159,7 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
     @Override
     public void close() {
         if (!downgraded.get()) {
-            ticket.closeAsync();
+            ticket.close();
         }
     }
 

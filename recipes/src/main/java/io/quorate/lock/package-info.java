@@ -1,8 +1,9 @@
 /**
  * Locks that are held across processes.
  *
- * <p>A lock belongs to a {@link io.quorate.lease.LockLease handle}, not to a thread: it can be acquired by one thread
- * and released by another, by asynchronous code, on virtual threads. Every lease has a fencing token and a guard.
+ * <p>Every {@link io.quorate.lease.LockLease lease} has a fencing token and a guard. A lease from {@code acquire}
+ * belongs to no thread: one thread may acquire it, and another one may release it. {@code run}, {@code call} and
+ * {@code asJavaLock} hold a lock for their thread, and are re-entrant.
  */
 @NullMarked
 package io.quorate.lock;

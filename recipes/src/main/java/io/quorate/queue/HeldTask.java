@@ -288,7 +288,7 @@ final class HeldTask extends ForwardingLease implements TaskLease {
 
     @Override
     public void close() {
-        closeAsync();
+        context.awaitRelease(this::closeAsync);
     }
 
     @Override
@@ -298,7 +298,7 @@ final class HeldTask extends ForwardingLease implements TaskLease {
 
     @Override
     public void release() {
-        releaseAsync();
+        context.awaitRelease(this::releaseAsync);
     }
 
     private CompletableFuture<Void> closeAs(StoredTask next) {

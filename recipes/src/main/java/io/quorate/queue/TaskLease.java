@@ -79,7 +79,7 @@ public interface TaskLease extends Lease, AutoCloseable {
      */
     CompletableFuture<Void> closeAsync();
 
-    /** Returns the task as {@link #closeAsync()} does, without waiting for the backend. */
+    /** Returns the task as {@link #closeAsync()} does, and waits up to a second for the backend. */
     @Override
     void close();
 
@@ -90,6 +90,6 @@ public interface TaskLease extends Lease, AutoCloseable {
      */
     CompletableFuture<Void> releaseAsync();
 
-    /** Releases the task as {@link #releaseAsync()} does, without waiting for the backend. */
+    /** Releases the task as {@link #releaseAsync()} does, and waits up to a second for the backend. */
     void release();
 }

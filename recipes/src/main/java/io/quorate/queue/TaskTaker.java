@@ -483,7 +483,7 @@ final class TaskTaker extends Recipe {
         } else {
             log.warn("The payload of {} could not be read; the task returns to its queue", held);
             // This counts as a failed delivery, so the task is set aside in the end.
-            held.close();
+            held.closeAsync();
             repeat(request);
         }
     }

@@ -39,7 +39,7 @@ public abstract class Recipe implements RecipeHandle {
     private final Executor callbacks;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.NEW);
 
-    /** Completes after {@link #whenStopped()}: the user's tasks have ended. {@link #close()} waits only for this. */
+    /** Completes after {@link #whenStopped()}: the user's tasks have ended. */
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     /** Completes when the recipe's entries are gone as well. {@link #closeAsync()} returns a copy. */
@@ -223,12 +223,18 @@ public abstract class Recipe implements RecipeHandle {
     public final void close() {
         beforeClose();
         closeOnce();
-        if (!stopped.isDone() && !serialExecutor.isCurrent() && mayWaitInClose()) {
+        if (serialExecutor.isCurrent()) {
+            return;
+        }
+        if (!stopped.isDone() && mayWaitInClose()) {
             try {
                 context.awaitForever(stopped::copy);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
+        }
+        if (stopped.isDone() && !closed.isDone()) {
+            context.awaitRelease(() -> closed);
         }
     }
 

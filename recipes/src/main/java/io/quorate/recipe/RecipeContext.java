@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 @ForAuthors
 public interface RecipeContext extends RecipeHost {
 
+    /** How long a caller that gives something up waits for the backend to confirm that. */
+    Duration RELEASE_TIMEOUT = Duration.ofSeconds(1);
+
     /** Returns this context. */
     @Override
     default RecipeContext context() {
@@ -135,6 +138,15 @@ public interface RecipeContext extends RecipeHost {
     default <T> T awaitForever(Supplier<CompletableFuture<T>> operation) throws InterruptedException {
         return await(ChronoUnit.FOREVER.getDuration(), operation, () -> new IllegalStateException("waited forever"));
     }
+
+    /**
+     * Begins a release, and waits for it at most for {@link #RELEASE_TIMEOUT}, so that other clients see its effect. It
+     * does not wait without a connection, on the event loop or on an interrupted thread. It neither fails nor cancels
+     * the release, and an interrupt stays set.
+     *
+     * @param release is always called, on this thread. Its future must not complete on the callback executor
+     */
+    void awaitRelease(Supplier<CompletableFuture<Void>> release);
 
     /**
      * Refuses a blocking call on the event loop, which would wait for itself. The methods that wait do this too.

@@ -30,8 +30,10 @@ public interface RecipeHandle extends AutoCloseable {
 
     /**
      * Closes the recipe as {@link #closeAsync()} does, and waits until its tasks have stopped, at most for its close
-     * timeout. It does not wait for the backend. It does not wait at all on an event loop, in a callback, or in a task
-     * of this recipe. An interrupt ends the wait and stays set.
+     * timeout. It does not wait for them on an event loop, in a callback, or in a task of this recipe.
+     *
+     * <p>It then waits for the backend as {@link io.quorate.lease.LockLease#close()} does, so that other clients see
+     * the effect. An interrupt ends either wait and stays set.
      */
     @Override
     void close();

@@ -15,7 +15,8 @@ import java.lang.annotation.Target;
  *
  * <p>The starter lets this instance compete for the leadership. If the leadership is about to end, the thread that runs
  * the method is interrupted. At shutdown, a running method first gets {@code quorate.leader-only-grace} to finish, 5
- * seconds by default. Another instance leads once the method has ended, at the latest 5 seconds after the interrupt.
+ * seconds by default. Another instance leads once the method has ended. If it ignores the interrupt, the shutdown
+ * continues after 5 seconds, and another instance leads when the client is closed.
  *
  * <p>The method may suspend, or return a future or a {@code Mono} of {@code Void}. A cancellation then takes the place
  * of the interrupt, and the caller gets {@link io.quorate.OwnershipLostException}.

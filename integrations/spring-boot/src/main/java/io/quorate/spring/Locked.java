@@ -18,7 +18,8 @@ import java.lang.annotation.Target;
  * and its transaction rolls back. Load the entity inside the method.
  *
  * <p>A parameter of type {@link io.quorate.lease.LockLease} receives the lease, in place of the caller's argument.
- * {@link CurrentLease} also returns it. A nested call for the same name on the same thread shares the lease.
+ * {@link CurrentLease} also returns it. The lock is re-entrant for the same name on the same thread, also together with
+ * {@link io.quorate.lease.Acquirable#run} and {@code asJavaLock}. When the outermost call returns, the lock is free.
  *
  * <p>If the backend does not answer, the call fails with a {@link io.quorate.QuorateException} other than
  * {@link LockBusyException}. An interrupt of the wait throws {@link InterruptedException} if the method declares it.

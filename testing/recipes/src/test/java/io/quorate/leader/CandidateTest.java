@@ -48,7 +48,7 @@ final class CandidateTest extends ModelClients {
         time().advance(MINUTE);
         LeaderLatch observed = started(open("b", this::observed).leaderLatch(NAME));
         time().advance(Duration.ofSeconds(3));
-        first.close();
+        first.closeAsync();
         long term = await(observed.awaitAsync()).term();
         time().advance(Duration.ofSeconds(7));
         observed.close();

@@ -51,6 +51,20 @@ final class ElectionTaskTest extends ModelClients {
     }
 
     @Test
+    void clientThatClosesAfterItsElectionWaitsForTheTaskAgain() {
+        LeaderElection election = leading(builder);
+
+        election.close();
+        CompletableFuture<Void> closed = clients().get(0).closeAsync();
+        time().advance(Duration.ofSeconds(9));
+        assertThat(terms.get(0).isHeld()).isTrue();
+        time().advance(Duration.ofSeconds(2));
+
+        assertThat(terms.get(0).isHeld()).isFalse();
+        assertThat(closed).isDone();
+    }
+
+    @Test
     void finishOnCloseLetsATaskEndByItself() {
         LeaderElection election = leading(builder.finishOnClose(true));
 

@@ -72,7 +72,15 @@ final class GivenUpTest {
     private <T> Acquisition<T> acquisition(
             GrantRule rule, boolean onlyAtOnce, Function<Optional<List<Ownership>>, T> toResult) {
         TicketSpec claim = new TicketSpec(
-                "orders", "a lock", List.of(QUEUE), "x", Bytes.EMPTY, rule, null, SuspensionPolicy.UNTIL_DEADLINE);
+                "orders",
+                "a lock",
+                List.of(QUEUE),
+                "x",
+                Bytes.EMPTY,
+                rule,
+                null,
+                SuspensionPolicy.UNTIL_DEADLINE,
+                false);
         return new Acquisition<>(context, claim, onlyAtOnce, Runnable::run, WaitQueue.Observer.NONE, toResult);
     }
 

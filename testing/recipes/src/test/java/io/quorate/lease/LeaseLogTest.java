@@ -8,7 +8,8 @@ import io.quorate.spi.Session;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,19 +48,19 @@ final class LeaseLogTest extends ModelClients {
     }
 
     @Test
-    void leaseThatATimeoutHasDroppedIsLogged() {
+    void threadThatWaitsForItsOwnLeaseIsLoggedOnce() throws InterruptedException {
         Quorate client = open("a");
-        CompletableFuture<LockLease> dropped = client.lock("dropped").acquireAsync();
-        CompletableFuture<LockLease> used = client.lock("used").acquireAsync();
-        settle();
+        client.lock("own").acquire();
+        await(client.lock("foreign").acquireAsync());
+        LockLease passedOn = client.lock("passed-on").acquire();
+        time().after(Duration.ofSeconds(2), passedOn::closeAsync);
 
-        dropped.cancel(true);
-        used.cancel(true);
-        await(used).close();
-        time().advance(MINUTE);
+        for (String name : List.of("passed-on", "own", "own", "foreign")) {
+            client.lock(name).tryAcquire(MINUTE).ifPresent(LockLease::close);
+        }
 
         assertThat(log.toString(StandardCharsets.UTF_8))
-                .contains("still holds lock 'dropped'")
-                .doesNotContain("'used'");
+                .containsOnlyOnce("has waited 3 s for lock 'own': this thread has acquired it before")
+                .doesNotContain("'foreign'", "'passed-on'");
     }
 }

@@ -1,8 +1,10 @@
 package io.quorate.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
+import io.quorate.TimeoutExceededException;
 import io.quorate.client.ScriptedSession;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lock.DistributedLock;
@@ -28,7 +30,8 @@ final class LockEventTest extends ModelClients {
         time().advance(MINUTE);
         time().after(Duration.ofSeconds(5), other::close);
 
-        assertThat(lock.tryAcquire(Duration.ofSeconds(2))).isEmpty();
+        assertThatThrownBy(() -> await(lock.runAsync(Duration.ofSeconds(2), CompletableFuture::completedFuture)))
+                .isInstanceOf(TimeoutExceededException.class);
         LockLease lease = lock.acquire();
         time().advance(Duration.ofSeconds(7));
         lease.close();
@@ -75,7 +78,9 @@ final class LockEventTest extends ModelClients {
 
         DistributedLock lock = openObserved().lock(NAME);
         long begun = time().ticker().nanos();
-        assertThat(lock.tryAcquire(Duration.ofSeconds(25))).isEmpty();
+        // A blocking call would also wait for the removal of its ticket, which is not part of the event.
+        assertThatThrownBy(() -> await(lock.runAsync(Duration.ofSeconds(25), CompletableFuture::completedFuture)))
+                .isInstanceOf(TimeoutExceededException.class);
         Duration waited = Duration.ofNanos(time().ticker().nanos() - begun);
         time().advance(MINUTE);
 

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.client.ScriptedSession;
+import io.quorate.client.TestContext;
+import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Ticket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 final class MultiLeaseTest {
@@ -20,7 +23,12 @@ final class MultiLeaseTest {
     private final ScriptedSession session = new ScriptedSession();
     private final List<Runnable> callbacks = new ArrayList<>();
     private final Ownership second = owned(SECOND);
-    private final MultiLease lease = new MultiLease("two locks", List.of(owned(FIRST), second));
+    private final MultiLease lease = new MultiLease(
+            TestContext.on(
+                    new OneSession(session, () -> CompletableFuture.completedFuture(session)),
+                    SessionOptions.builder("a").build()),
+            "two locks",
+            List.of(owned(FIRST), second));
 
     @Test
     void leaseEndsWithOneLockBeforeAnyCallbackRuns() {
@@ -56,7 +64,14 @@ final class MultiLeaseTest {
     @Test
     void requestsForSeveralLocksArriveOneAtATime() {
         List<String> reasons = new ArrayList<>();
-        lease.onRevokeRequested(request -> reasons.add(request.reason()));
+        lease.onRevokeRequested(request -> {
+            reasons.add("begin " + request.reason());
+            // A pool would run the next task meanwhile.
+            if (!callbacks.isEmpty()) {
+                callbacks.remove(0).run();
+            }
+            reasons.add("end " + request.reason());
+        });
 
         for (Key queue : List.of(FIRST, SECOND)) {
             session.termsAre(
@@ -64,14 +79,19 @@ final class MultiLeaseTest {
                     new Revocation(100, "other", queue.name()).toBytes().utf8());
         }
 
-        assertThat(callbacks).as("a pool would run two tasks at the same time").hasSize(1);
         callbacks.remove(0).run();
-        assertThat(reasons).containsExactly("a", "b");
+        assertThat(reasons).containsExactly("begin a", "end a", "begin b", "end b");
     }
 
     private Ownership owned(Key queue) {
         Ticket ticket = new Ticket(queue, ScriptedSession.place(queue, 0), 100, ScriptedSession.ID, List.of());
         return new Ownership(
-                "two locks", session, ticket, Lease.SuspensionPolicy.UNTIL_DEADLINE, callbacks::add, cause -> {});
+                "two locks",
+                session,
+                ticket,
+                Lease.SuspensionPolicy.UNTIL_DEADLINE,
+                callbacks::add,
+                Supplier::get,
+                cause -> {});
     }
 }

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +48,13 @@ final class OwnershipTest {
                         .build()));
         Ticket ticket = fixture.await(session.enqueue(Key.of("queue"), "x", null));
         Ownership ownership = new Ownership(
-                "a lock", counting(session), ticket, SuspensionPolicy.UNTIL_DEADLINE, Runnable::run, cause -> {});
+                "a lock",
+                counting(session),
+                ticket,
+                SuspensionPolicy.UNTIL_DEADLINE,
+                Runnable::run,
+                Supplier::get,
+                cause -> {});
         session.eventLoop().execute(() -> ownership.start(() -> {}, () -> {}));
         fixture.eventually(() -> timers == 1, "the deadline is awaited");
 
@@ -205,7 +212,7 @@ final class OwnershipTest {
 
     private static Ownership owned(ScriptedSession session, SuspensionPolicy policy) {
         Ticket ticket = new Ticket(QUEUE, ScriptedSession.place(QUEUE, 0), 100, ScriptedSession.ID, List.of());
-        return new Ownership("a lock", session, ticket, policy, Runnable::run, cause -> {});
+        return new Ownership("a lock", session, ticket, policy, Runnable::run, Supplier::get, cause -> {});
     }
 
     /** Returns the session with a scheduler that counts its open timers. */

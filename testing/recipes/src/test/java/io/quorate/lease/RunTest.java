@@ -10,6 +10,7 @@ import io.quorate.client.AnotherThread;
 import io.quorate.client.ScriptedSession;
 import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.ModelClients;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.testing.VirtualEventLoop;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -246,9 +248,12 @@ final class RunTest extends ModelClients {
                 ticket,
                 Lease.SuspensionPolicy.UNTIL_DEADLINE,
                 Runnable::run,
+                Supplier::get,
                 cause -> {});
 
-        AnotherThread.runs(() -> assertThatThrownBy(() -> new BlockingRun().call(lease, held -> {
+        RecipeContext context = open("a").context();
+
+        AnotherThread.runs(() -> assertThatThrownBy(() -> new BlockingRun(context).call(lease, held -> {
                     new Thread(() -> held.lose(Lease.LossCause.ENTRY_DELETED)).start();
                     new CountDownLatch(1).await();
                     return "never";

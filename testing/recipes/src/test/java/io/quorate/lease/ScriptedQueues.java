@@ -12,6 +12,7 @@ import io.quorate.spi.Ticket;
 import io.quorate.spi.WatchBatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The queues of a scripted session, and waiters that record their events. */
@@ -53,7 +54,13 @@ abstract class ScriptedQueues {
         @Override
         Ownership own(Ticket granted) {
             Ownership ownership = new Ownership(
-                    "a lock", session, granted, SuspensionPolicy.UNTIL_DEADLINE, Runnable::run, cause -> {});
+                    "a lock",
+                    session,
+                    granted,
+                    SuspensionPolicy.UNTIL_DEADLINE,
+                    Runnable::run,
+                    Supplier::get,
+                    cause -> {});
             owned.add(ownership);
             return ownership;
         }

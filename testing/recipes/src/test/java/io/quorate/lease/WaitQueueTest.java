@@ -156,7 +156,7 @@ final class WaitQueueTest extends ModelClients {
         assertThat(attempt.isWaiting()).isFalse();
         eventually(attempt::isWaiting, "the ticket is in the queue");
 
-        assertThat(attempt.whyNotYet()).contains("another lease of this client");
+        assertThat(attempt.whyNotYet()).contains("others hold it");
         assertThat(queue.name()).isEqualTo("floor-2");
     }
 

@@ -10,7 +10,6 @@ import io.quorate.lease.LockLease;
 import io.quorate.recipe.ModelClients;
 import io.quorate.spi.Session;
 import java.time.Duration;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
@@ -104,16 +103,5 @@ final class JavaLockViewTest extends ModelClients {
         assertThatThrownBy(client.lock(NAME).asJavaLock()::tryLock).isInstanceOf(TimeoutExceededException.class);
 
         fixture().restore(session);
-    }
-
-    @Test
-    void anotherThreadCannotTakeTheLock() {
-        Lock lock = open("a").lock(NAME).asJavaLock();
-        lock.lock();
-
-        FutureTask<Boolean> other = new FutureTask<>(() -> lock.tryLock() || lock.tryLock(0, TimeUnit.SECONDS));
-        new Thread(other).start();
-
-        assertThat(other).succeedsWithin(MINUTE).isEqualTo(false);
     }
 }

@@ -18,8 +18,8 @@ import org.springframework.integration.support.locks.LockRegistry;
 /**
  * The locks of Spring Integration in Quorate. An application needs one.
  *
- * <p>While a lock is in use, {@link #obtain} returns the same object for its key. The registry forgets a lock that no
- * thread holds and no object refers to.
+ * <p>{@link #obtain} returns the same object for a key as long as the application refers to it. The client knows which
+ * thread holds a lock, so the registry forgets all other objects.
  *
  * <p>The locks are re-entrant, belong to a thread and have no conditions. If the backend does not answer,
  * {@code tryLock} throws {@link io.quorate.TimeoutExceededException}, at most one operation timeout after its time
@@ -35,9 +35,6 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
     private final Function<Object, String> names;
     private final Map<String, LockReference> locks = new ConcurrentHashMap<>();
     private final ReferenceQueue<Lock> unused = new ReferenceQueue<>();
-
-    /** How often the owning thread holds each lock. The keys keep these locks in the memory. */
-    private final Map<Lock, Integer> holds = new ConcurrentHashMap<>();
 
     private static final class LockReference extends WeakReference<Lock> {
         private final String name;
@@ -87,7 +84,7 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
     }
 
     private LockReference create(String name) {
-        return new LockReference(name, new RegisteredLock(quorate.lock(name).asJavaLock(), holds), unused);
+        return new LockReference(name, quorate.lock(name).asJavaLock(), unused);
     }
 
     /** Returns how many locks the registry knows. */

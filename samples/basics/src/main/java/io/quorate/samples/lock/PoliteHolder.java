@@ -5,7 +5,6 @@ import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 
 /** A holder that lets go when it is asked to. */
 public final class PoliteHolder {
@@ -32,11 +31,8 @@ public final class PoliteHolder {
                 System.out.println(request.requestedBy() + " asks: " + request.reason());
                 lease.close();
             });
-            CompletableFuture<LockLease> turn = operator.lock("reports").acquireAsync();
             operator.lock("reports").requestRevocation("maintenance at noon");
-            try (LockLease next = turn.join()) {
-                System.out.println("operator holds the lock: " + next.isHeld());
-            }
+            operator.lock("reports").run(next -> System.out.println("operator holds the lock: " + next.isHeld()));
         }
     }
 }

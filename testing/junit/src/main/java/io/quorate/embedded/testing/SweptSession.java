@@ -201,7 +201,9 @@ final class SweptSession extends ForwardingSession {
                 Object result =
                         call.get(atMost.minusNanos(ticker().nanos() - begun).toNanos(), TimeUnit.NANOSECONDS);
                 Step request = instance.lastRequest();
-                if ((result instanceof Optional<?> found ? found.orElse(null) : result) instanceof Lease lease) {
+                Object value = result instanceof Optional<?> found ? found.orElse(null) : result;
+                // The re-entrant forms get a list with one lease for each lock.
+                if ((value instanceof List<?> all && !all.isEmpty() ? all.get(0) : value) instanceof Lease lease) {
                     // The token and the state differ between runs.
                     instance.pass(
                             Step.Kind.RESULT, "getting " + lease.toString().replaceAll(" \\(token [^)]*\\)", ""));

@@ -152,16 +152,37 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     }
 
     @Test
-    void taskThatDoesNotEndLosesItsLeadershipAfterTheTimeout() {
+    void closedElectionLeadsUntilItsSlowTaskHasEnded() {
         ManualTask task = new ManualTask(log, false);
         LeaderElection election = started("a", task, builder -> builder.closeTimeout(Duration.ofMillis(200)));
+        eventually(() -> task.runs().size() == 1, "the task runs");
+        LeaderLatch next = open("b").leaderLatch(NAME);
+        next.start();
+        eventually(() -> participants(election).size() == 2, "b waits");
+
+        assertThat(await(election.stopAsync())).isFalse();
+
+        assertThat(election).matches(Closings::isClosedByForce);
+        assertThat(participants(election)).hasSize(2);
+        assertThat(task.last().leadership.isHeld()).isTrue();
+        assertThat(election.closeAsync()).isNotDone();
+        task.last().end.complete(null);
+        await(election.closeAsync());
+        assertThat(await(next.awaitAsync()).isHeld()).isTrue();
+    }
+
+    @Test
+    void taskThatDoesNotEndLosesItsLeadershipWithItsClient() {
+        ManualTask task = new ManualTask(log, false);
+        LeaderElection election = started("a", task, builder -> builder.closeTimeout(Duration.ofMillis(200)));
+        Quorate client = clients().get(0);
         TermRecorder recorder = record(election);
         eventually(() -> task.runs().size() == 1, "the task runs");
         LeaderLatch next = open("b").leaderLatch(NAME);
         next.start();
         eventually(() -> participants(election).size() == 2, "b waits");
 
-        await(election.closeAsync());
+        await(client.closeAsync());
 
         assertThat(await(next.awaitAsync()).isHeld()).isTrue();
         assertThat(task.last().leadership.isHeld()).isFalse();
@@ -179,7 +200,10 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         eventually(() -> task.runs().size() == 1, "the task runs");
 
         CompletableFuture<Void> closed = election.closeAsync();
-        task.last().leadership.stepDown();
+        await(clients()
+                .get(0)
+                .admin()
+                .evictAsync(await(election.viewAsync()).holder().orElseThrow()));
 
         await(closed);
         assertThat(election).matches(Closings::isClosedByForce);

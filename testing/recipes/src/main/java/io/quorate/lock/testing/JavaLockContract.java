@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * virtual time.
  */
 @SuppressWarnings("LockNotBeforeTry") // The tests are about the calls themselves.
-abstract class JavaLockContract extends OneLockWorld {
+abstract class JavaLockContract extends ReleaseContract {
 
     /** One way to call a lock. */
     private interface Call {

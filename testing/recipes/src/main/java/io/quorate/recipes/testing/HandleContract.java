@@ -166,6 +166,11 @@ public abstract class HandleContract extends RecipeContract {
         T handle = ready(row, setup);
 
         handle.close();
+        if (row.methods().stream().anyMatch(method -> method.getName().equals("closeAsync"))) {
+            assertThat((CompletableFuture<?>) row.type.getMethod("closeAsync").invoke(handle))
+                    .as("other clients see the effect of closing %s when the call returns", row)
+                    .isDone();
+        }
         handle.close();
 
         assertClosed(handle);

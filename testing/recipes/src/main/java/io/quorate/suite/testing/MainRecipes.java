@@ -9,6 +9,7 @@ import io.quorate.leader.testing.LeaderElectionContract;
 import io.quorate.leader.testing.LeaderLatchContract;
 import io.quorate.lock.testing.LockContract;
 import io.quorate.lock.testing.MultiLockContract;
+import io.quorate.lock.testing.NestedLockContract;
 import io.quorate.lock.testing.ReadWriteLockContract;
 import io.quorate.lock.testing.RevocationContract;
 import io.quorate.lock.testing.SemaphoreContract;
@@ -32,6 +33,9 @@ public abstract class MainRecipes implements BackendFixture.Factory {
 
     @Nested
     final class MultiLockSuite extends MultiLockContract implements InSuite {}
+
+    @Nested
+    final class NestedLockSuite extends NestedLockContract implements InSuite {}
 
     @Nested
     final class SemaphoreSuite extends SemaphoreContract implements InSuite {}

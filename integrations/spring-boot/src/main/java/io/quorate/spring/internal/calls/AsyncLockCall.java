@@ -61,7 +61,7 @@ final class AsyncLockCall {
             }
         }
         Assert.state(
-                call.current().ofLock(key).isEmpty(),
+                !call.current().hasLock(key),
                 () -> "a blocking @Locked method holds " + lock + ", and would release it before "
                         + call.method().getName() + " has ended; make both methods asynchronous, or both blocking");
         call.refuseTransaction(call.inReactiveTransaction());

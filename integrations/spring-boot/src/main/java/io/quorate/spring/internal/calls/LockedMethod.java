@@ -1,11 +1,10 @@
 package io.quorate.spring.internal.calls;
 
-import static io.quorate.internal.Printable.printable;
-
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.WaitQueue;
 import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.spring.LeaderOnly;
@@ -17,10 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,9 +40,6 @@ import org.springframework.util.function.SingletonSupplier;
  * busy, the call runs the fallback or throws {@link LockBusyException}.
  */
 final class LockedMethod implements MethodInterceptor {
-
-    /** How long a call waits for the backend to confirm the release. */
-    private static final long RELEASE_TIMEOUT_MILLIS = 1_000;
 
     /** The default wait time adds this to the session timeout, because a backend notices an expiry late. */
     private static final Duration EXPIRY_MARGIN = Duration.ofSeconds(5);
@@ -102,25 +95,28 @@ final class LockedMethod implements MethodInterceptor {
         Quorate quorate = client.get();
         String name = lockName.of(call.getArguments());
         Key key = RecipeKeys.ofAnyName(quorate.context(), DistributedLock.ROOT, name);
-        Optional<? extends Lease> held = calls.current().ofLock(key);
-        held.ifPresent(Lease::ensureHeld);
-        if (held.isEmpty()) {
+        Optional<Lease> outer = calls.current().ofAsyncLock(key);
+        if (outer.isPresent()) {
+            // Asynchronous work owns its lease, and releases it.
+            outer.get().ensureHeld();
+            return proceed(call, outer.get(), key, () -> {});
+        }
+        WaitQueue lock = (WaitQueue) quorate.lock(name);
+        if (!lock.isOwnedByCurrentThread()) {
             calls.beforeLock(method);
-            held = acquire(quorate, name);
         }
-        if (held.isEmpty()) {
-            return busy(call, name);
-        }
-        LockLease lease = (LockLease) held.get();
+        Optional<LockLease> lease = hold(lock);
+        return lease.isEmpty() ? busy(call, name) : proceed(call, lease.get(), key, lease.get()::close);
+    }
+
+    private @Nullable Object proceed(MethodInvocation call, Lease lease, Key key, Runnable release) throws Throwable {
         ThreadLeases.Hold hold = calls.current().hold(lease, key);
         try {
             return calls.proceedLocked(call, method, hold);
         } finally {
             calls.afterTransaction(method, hold, () -> {
-                // True only for the last of this thread's calls that share the lease.
-                if (hold.end()) {
-                    release(lease);
-                }
+                hold.end();
+                release.run();
             });
         }
     }
@@ -132,15 +128,15 @@ final class LockedMethod implements MethodInterceptor {
                 .start(waitTime.get(), () -> busy(invocation, name));
     }
 
-    private Optional<LockLease> acquire(Quorate quorate, String name) throws InterruptedException {
+    private Optional<LockLease> hold(WaitQueue lock) throws InterruptedException {
         try {
-            return quorate.lock(name).tryAcquire(waitTime.get());
+            return lock.tryHold(waitTime.get());
         } catch (InterruptedException e) {
             if (ReflectionUtils.declaresException(method, InterruptedException.class)) {
                 throw e;
             }
             Thread.currentThread().interrupt();
-            throw new IllegalStateException(printable("interrupted while waiting for lock '" + name + "'"), e);
+            throw new IllegalStateException("interrupted while waiting for " + lock, e);
         }
     }
 
@@ -153,17 +149,5 @@ final class LockedMethod implements MethodInterceptor {
                 .mapToObj(i -> call.getArguments()[i])
                 .toArray();
         return AopUtils.invokeJoinpointUsingReflection(call.getThis(), fallback, arguments);
-    }
-
-    /** Waits for the release, so that the caller's next request finds the lock free on any instance. */
-    private static void release(LockLease lease) {
-        long timeout = lease.state() == Lease.State.HELD ? RELEASE_TIMEOUT_MILLIS : 0;
-        try {
-            lease.closeAsync().get(timeout, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            // The client repeats the release until it succeeds or the session ends.
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.spring.internal.calls;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
@@ -10,6 +11,7 @@ import io.quorate.spring.CurrentLease;
 import io.quorate.spring.internal.transactions.LoadHistory;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Tracks the leases under which each thread runs annotated methods. Thread-safe.
  *
  * <p>An interceptor adds a {@link Hold} for each call. It ends the hold when the method has returned, or else after the
- * caller's transaction. Nested calls look here for a lease to share, and each commit checks all leases of its thread.
+ * caller's transaction. Each commit checks all leases of its thread. The client, not this class, lets nested blocking
+ * calls share a lock.
  */
 public final class ThreadLeases implements CurrentLease {
 
@@ -71,13 +74,23 @@ public final class ThreadLeases implements CurrentLease {
 
     /** Returns the leases of this thread, with those that only wait for the end of a transaction. */
     List<Lease> all() {
-        return ofThisThread().map(Hold::lease).distinct().toList();
+        // Nested calls have a lease each, but the same guard. One check serves them all.
+        Set<Guard> guards = new HashSet<>();
+        return ofThisThread()
+                .map(Hold::lease)
+                .filter(lease -> guards.add(lease.guard()))
+                .toList();
     }
 
-    /** Returns the lease that this thread has of a lock. */
-    Optional<Lease> ofLock(Key lock) {
+    /** Returns whether this thread runs an annotated method under a lock. */
+    boolean hasLock(Key lock) {
+        return ofThisThread().anyMatch(hold -> Objects.equals(lock, hold.lock));
+    }
+
+    /** Returns the lease of a lock if this thread runs the code of an asynchronous call that holds it. */
+    Optional<Lease> ofAsyncLock(Key lock) {
         return ofThisThread()
-                .filter(hold -> Objects.equals(lock, hold.lock))
+                .filter(hold -> hold.work != null && Objects.equals(lock, hold.lock))
                 .map(Hold::lease)
                 .findFirst();
     }
@@ -146,7 +159,7 @@ public final class ThreadLeases implements CurrentLease {
             Set<Object> known = Collections.newSetFromMap(new IdentityHashMap<>());
             for (Hold hold : ofThisThread().toList()) {
                 known.addAll(hold.readBefore);
-                if (hold != this && hold.lease.equals(lease)) {
+                if (hold != this && hold.lease.guard().equals(lease.guard())) {
                     return known::contains;
                 }
             }
@@ -162,13 +175,12 @@ public final class ThreadLeases implements CurrentLease {
             running = false;
         }
 
-        /** Removes the hold, from any thread. Returns whether it was the last one of its lease. */
-        public boolean end() {
-            List<Hold> left = holds.computeIfPresent(thread, (same, old) -> {
+        /** Removes the hold, from any thread. */
+        public void end() {
+            holds.computeIfPresent(thread, (same, old) -> {
                 List<Hold> others = old.stream().filter(hold -> hold != this).toList();
                 return others.isEmpty() ? null : others;
             });
-            return left == null || left.stream().noneMatch(hold -> hold.lease.equals(lease));
         }
     }
 }

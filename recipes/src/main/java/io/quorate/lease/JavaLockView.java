@@ -1,0 +1,108 @@
+package io.quorate.lease;
+
+import static io.quorate.internal.Printable.printable;
+
+import io.quorate.Key;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * Adapts a distributed lock to {@link Lock}. It keeps its state in the client's {@link ThreadHolds}, so all views of
+ * one lock are interchangeable. Safe for use by many threads.
+ */
+final class JavaLockView implements Lock {
+
+    private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
+
+    private final QueueAcquirable<LockLease> lock;
+    private final Key queue;
+    private final ThreadHolds holds;
+
+    JavaLockView(QueueAcquirable<LockLease> lock, Key queue, ThreadHolds holds) {
+        this.lock = lock;
+        this.queue = queue;
+        this.holds = holds;
+    }
+
+    @Override
+    public void lock() {
+        enterUninterruptibly(FOREVER);
+    }
+
+    @Override
+    public void lockInterruptibly() throws InterruptedException {
+        enter(FOREVER);
+    }
+
+    @Override
+    public boolean tryLock() {
+        return enterUninterruptibly(Duration.ZERO);
+    }
+
+    @Override
+    public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+        return enter(Duration.ofNanos(unit.toNanos(time)));
+    }
+
+    /**
+     * Releases one hold.
+     *
+     * @throws IllegalMonitorStateException if the calling thread has not locked it
+     * @throws io.quorate.OwnershipLostException if this was the outermost hold and the lease was lost in the meantime;
+     *     the hold is still released
+     */
+    @Override
+    public void unlock() {
+        LockLease lease = holds.unlock(queue);
+        if (lease == null) {
+            throw new IllegalMonitorStateException(printable("the calling thread has not locked " + lock));
+        }
+        try (lease) {
+            if (!holds.isLocked(queue)) {
+                lease.ensureHeld();
+            }
+        }
+    }
+
+    @Override
+    public Condition newCondition() {
+        throw new UnsupportedOperationException("a distributed lock has no conditions; watch an entry instead");
+    }
+
+    @Override
+    public String toString() {
+        return lock + " as a java.util.concurrent lock";
+    }
+
+    private boolean enter(Duration atMost) throws InterruptedException {
+        // The interface demands this of a re-entry too, which does not wait.
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        Optional<LockLease> lease = lock.tryHold(atMost);
+        lease.ifPresent(held -> holds.lock(queue, held));
+        return lease.isPresent();
+    }
+
+    /** Tries again after an interrupt, and leaves that interrupt to the caller, as {@link Lock} requires. */
+    private boolean enterUninterruptibly(Duration atMost) {
+        boolean interrupted = false;
+        try {
+            while (true) {
+                try {
+                    return enter(atMost);
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

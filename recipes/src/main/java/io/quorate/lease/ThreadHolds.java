@@ -1,0 +1,140 @@
+package io.quorate.lease;
+
+import static io.quorate.internal.Printable.printable;
+
+import io.quorate.Key;
+import io.quorate.lease.Contender.Mode;
+import io.quorate.recipe.RecipeContext;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records which threads own which locks of one client. All re-entrant forms share this record: {@code run},
+ * {@code call}, the {@link JavaLockView} and Spring's {@code @Locked}. A lease from {@code acquire} is not in it,
+ * because it may move to another thread.
+ *
+ * <p>The methods concern the calling thread. Any thread may close a {@link Hold}, which removes it.
+ */
+final class ThreadHolds {
+
+    private record Owner(Thread thread, Key queue) {}
+
+    /** The open holds of each thread on each lock, the innermost first. They share one ticket. */
+    private final Map<Owner, Deque<Hold>> holds = new ConcurrentHashMap<>();
+
+    /** The leases for which {@code unlock} has yet to be called, the innermost first. */
+    private final Map<Owner, Deque<LockLease>> javaLocks = new ConcurrentHashMap<>();
+
+    static ThreadHolds of(RecipeContext context) {
+        return context.shared(ThreadHolds.class, client -> new ThreadHolds());
+    }
+
+    /**
+     * Returns the holds that a re-entrant call shares, by their queues. It must acquire the other queues.
+     *
+     * @throws io.quorate.OwnershipLostException if this thread has lost one of the locks
+     * @throws IllegalStateException if it asks for writing where it only reads
+     */
+    Map<Key, Hold> outer(TicketSpec spec) {
+        Map<Key, Hold> found = new HashMap<>();
+        for (Key queue : spec.queues()) {
+            Hold outer = innermost(holds, queue);
+            if (outer != null) {
+                outer.ensureHeld();
+                refuseUpgrade(spec, outer);
+                found.put(queue, outer);
+            }
+        }
+        return found;
+    }
+
+    boolean owns(Key queue) {
+        return innermost(holds, queue) != null;
+    }
+
+    /** Throws if this thread would wait for a lease that only it can make available. */
+    void refuseEndlessWait(TicketSpec spec) {
+        for (Key queue : spec.queues()) {
+            Hold outer = innermost(holds, queue);
+            if (outer != null && outer.isHeld()) {
+                refuseUpgrade(spec, outer);
+                if (outer.isTicketExclusive()) {
+                    throw new IllegalStateException(printable("this thread holds " + outer.description()
+                            + ", so acquire would wait for ever; use run or call, which are re-entrant"));
+                }
+            }
+        }
+    }
+
+    private static void refuseUpgrade(TicketSpec spec, Hold outer) {
+        if (spec.mode() == Mode.EXCLUSIVE && !outer.isTicketExclusive()) {
+            throw new IllegalStateException(printable("this thread holds " + outer.description()
+                    + " for reading, so it would wait for ever to write; release it first, and then read again"));
+        }
+    }
+
+    /**
+     * Adds one hold for each queue, and returns them in the order of the queues.
+     *
+     * @param outer the result of {@link #outer}
+     * @param granted the new leases of the other queues, in their order
+     */
+    List<Hold> add(TicketSpec spec, Map<Key, Hold> outer, List<Ownership> granted) {
+        List<Hold> added = new ArrayList<>(spec.queues().size());
+        Iterator<Ownership> next = granted.iterator();
+        for (Key queue : spec.queues()) {
+            Owner owner = new Owner(Thread.currentThread(), queue);
+            Hold shared = outer.get(queue);
+            Hold hold = shared != null
+                    ? shared.nested(spec.mode())
+                    : new Hold(next.next(), spec.mode(), ended -> remove(holds, owner, ended));
+            push(holds, owner, hold);
+            added.add(hold);
+        }
+        return added;
+    }
+
+    /** Records a call of {@code lock}, whose lease a later {@link #unlock} returns. */
+    void lock(Key queue, LockLease lease) {
+        push(javaLocks, new Owner(Thread.currentThread(), queue), lease);
+    }
+
+    /** Forgets the last call of {@link #lock}, and returns its lease; {@code null} if there is none. */
+    @Nullable
+    LockLease unlock(Key queue) {
+        LockLease lease = innermost(javaLocks, queue);
+        if (lease != null) {
+            remove(javaLocks, new Owner(Thread.currentThread(), queue), lease);
+        }
+        return lease;
+    }
+
+    /** Returns whether a call of {@link #lock} still awaits its {@link #unlock}. */
+    boolean isLocked(Key queue) {
+        return innermost(javaLocks, queue) != null;
+    }
+
+    private static <T> @Nullable T innermost(Map<Owner, Deque<T>> stacks, Key queue) {
+        Deque<T> stack = stacks.get(new Owner(Thread.currentThread(), queue));
+        return stack == null ? null : stack.peek();
+    }
+
+    private static <T> void push(Map<Owner, Deque<T>> stacks, Owner owner, T element) {
+        stacks.compute(owner, (same, present) -> {
+            Deque<T> stack = present == null ? new ConcurrentLinkedDeque<>() : present;
+            stack.push(element);
+            return stack;
+        });
+    }
+
+    private static <T> void remove(Map<Owner, Deque<T>> stacks, Owner owner, T element) {
+        stacks.computeIfPresent(owner, (same, stack) -> stack.remove(element) && stack.isEmpty() ? null : stack);
+    }
+}

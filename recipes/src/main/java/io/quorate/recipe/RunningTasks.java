@@ -1,0 +1,128 @@
+package io.quorate.recipe;
+
+import io.quorate.ForAuthors;
+import io.quorate.SessionClosedException;
+import io.quorate.Subscription;
+import io.quorate.internal.Durations;
+import io.quorate.internal.EscapingLogger;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The user's tasks that run under a lock of one client. A closing client asks them to stop, and keeps its session until
+ * they have ended, at most for the operation timeout. Safe for use by many threads.
+ *
+ * <p>This happens in the {@linkplain RecipeContext#onCloseLast second step} of closing, because a job may use locks
+ * while it finishes in the first step.
+ */
+@ForAuthors
+public final class RunningTasks {
+
+    private static final Logger log = EscapingLogger.of(RunningTasks.class);
+
+    private final RecipeContext context;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Set<Task> tasks = new LinkedHashSet<>();
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private boolean isClosing;
+
+    private RunningTasks(RecipeContext context) {
+        this.context = context;
+    }
+
+    /** Returns the tasks of a client. */
+    public static RunningTasks of(RecipeContext context) {
+        return context.shared(RunningTasks.class, client -> {
+            RunningTasks tasks = new RunningTasks(client);
+            client.onCloseLast(tasks::stopAll);
+            return tasks;
+        });
+    }
+
+    /**
+     * Adds a task that is about to begin.
+     *
+     * @param lease the task's lease, for the log
+     * @param thread the thread that runs the task; {@code null} if the task is asynchronous
+     * @param stop asks the task to stop. It runs on any thread, and must not block
+     * @return closes when the task has ended
+     * @throws SessionClosedException if the client is closing, unless the task is part of one that still runs
+     */
+    public Subscription add(Object lease, @Nullable Thread thread, Runnable stop) {
+        Task task = new Task(lease, thread, stop);
+        if (!locked(() -> (!isClosing || (thread != null && hasTaskOn(thread))) && tasks.add(task))) {
+            throw new SessionClosedException("this client is closed; open another");
+        }
+        return task;
+    }
+
+    /** Returns whether the calling thread runs a task. It must then not wait for the client to close. */
+    public boolean isCurrent() {
+        return locked(() -> hasTaskOn(Thread.currentThread()));
+    }
+
+    private boolean hasTaskOn(Thread thread) {
+        return tasks.stream().anyMatch(task -> thread.equals(task.thread));
+    }
+
+    private CompletableFuture<Void> stopAll() {
+        List<Task> running = locked(() -> {
+            isClosing = true;
+            return List.copyOf(tasks);
+        });
+        if (running.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Duration timeout = context.operationTimeout();
+        Subscription timer = context.schedule(timeout, () -> abandonAll(timeout));
+        stopped.thenRun(timer::close);
+        running.forEach(task -> task.stop.run());
+        return stopped;
+    }
+
+    private void abandonAll(Duration timeout) {
+        for (Task task : locked(() -> List.copyOf(tasks))) {
+            log.warn(
+                    "The task under {} did not end within {}; the closing client releases the lease anyway",
+                    task.lease,
+                    Durations.format(timeout));
+        }
+        stopped.complete(null);
+    }
+
+    private <T> T locked(Supplier<T> action) {
+        lock.lock();
+        try {
+            return action.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private final class Task implements Subscription {
+
+        final Object lease;
+        final @Nullable Thread thread;
+        final Runnable stop;
+
+        Task(Object lease, @Nullable Thread thread, Runnable stop) {
+            this.lease = lease;
+            this.thread = thread;
+            this.stop = stop;
+        }
+
+        @Override
+        public void close() {
+            if (locked(() -> tasks.remove(this) && isClosing && tasks.isEmpty())) {
+                stopped.complete(null);
+            }
+        }
+    }
+}
