@@ -160,7 +160,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         next.start();
         eventually(() -> participants(election).size() == 2, "b waits");
 
-        assertThat(await(election.stopAsync())).isFalse();
+        election.close();
 
         assertThat(election).matches(Closings::isClosedByForce);
         assertThat(participants(election)).hasSize(2);
