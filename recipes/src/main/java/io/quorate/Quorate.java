@@ -480,16 +480,35 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         /**
          * Opens a client on the backend that a URI names. The backend is closed with the client.
          *
+         * <p>{@code member:quorate.properties} starts this process's member of your own quorum. The rest of the URI is
+         * the path of the member's properties file, without escapes: absolute, or relative to the working directory.
+         * The call waits until a majority of the members runs, or all members of a new cluster. It waits for
+         * {@code start.timeout} if the file sets that, and otherwise for 5 minutes. If the call fails, it stops the
+         * member. Closing the client releases what it holds, and then stops the member. So keep the client open for as
+         * long as the process runs: the other members need this one for their majority.
+         *
          * <p>Each call with {@code embedded:} makes a quorum in this process for this client alone: two such clients do
          * not exclude each other. To share a quorum, {@linkplain #open(Backend) open} them on backends of one ensemble.
          *
          * @param uri for example {@code zookeeper://host1:2181,host2:2181/namespace}, or {@code embedded:}
-         * @throws IllegalArgumentException if the URI is malformed or its backend is not on the class path
-         * @throws BackendUnavailableException if no session opens within the connection timeout of the backend
+         * @throws IllegalArgumentException if the URI is malformed, its backend is not on the class path, or a member's
+         *     file is missing or not valid
+         * @throws BackendUnavailableException if no session opens within the connection timeout of the backend, or a
+         *     member cannot open its port or finds no quorum
+         * @throws QuorateException if a data directory cannot be used
          * @throws InterruptedException if the thread is interrupted while it waits
          */
         public Quorate open(String uri) throws InterruptedException {
-            Quorate quorate = openLazily(uri);
+            Quorate quorate;
+            try {
+                quorate = openLazily(uri);
+            } catch (QuorateException e) {
+                // An interrupt ends the start of a member with an unchecked exception.
+                if (Thread.interrupted()) {
+                    throw (InterruptedException) new InterruptedException(e.getMessage()).initCause(e);
+                }
+                throw e;
+            }
             return quorate.lifecycle.open(quorate);
         }
 
@@ -507,7 +526,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
         /**
          * Opens a client as {@link #open(Backend)} does, without blocking. The future completes on the event loop of
-         * the first session.
+         * the first session. It waits only for the connection timeout, also for the quorum of a {@code member:} URI.
          */
         public CompletableFuture<Quorate> openAsync(Backend backend) {
             Quorate quorate = openLazily(backend);
@@ -520,7 +539,13 @@ public final class Quorate implements RecipeHost, AutoCloseable {
          * fails with {@link BackendUnavailableException} until the backend can be reached. The backend is closed with
          * the client.
          *
-         * @throws IllegalArgumentException if the URI is malformed or its backend is not on the class path
+         * <p>With a {@code member:} URI, this call starts the member and waits until it has read its directory. It does
+         * not wait for the other members.
+         *
+         * @throws IllegalArgumentException if the URI is malformed, its backend is not on the class path, or a member's
+         *     file is missing or not valid
+         * @throws QuorateException if a member cannot use its port or its directory, or the thread is interrupted while
+         *     the member starts; it still is then
          */
         public Quorate openLazily(String uri) {
             Backend backend = Backends.create(uri);

@@ -27,6 +27,9 @@ import org.slf4j.Logger;
  * <p>A directory has one owner. A second backend for the same directory, in this process or another, fails with
  * {@link DataDirectoryException} as soon as it opens a session; clients that are to share an ensemble share an
  * {@link EmbeddedEnsemble}, and each has {@link EmbeddedEnsemble#backend()}.
+ *
+ * <p>{@code member:quorate.properties} starts one {@link EnsembleMember} of a quorum in several processes, from the
+ * {@linkplain MemberOptions#load file} at that path. The member starts at once, and stops with {@link Backend#close}.
  */
 @ForAuthors
 public final class EmbeddedBackendProvider implements BackendProvider {
@@ -34,6 +37,7 @@ public final class EmbeddedBackendProvider implements BackendProvider {
     private static final Logger log = EscapingLogger.of(EmbeddedBackendProvider.class);
 
     private static final String FORM = "; the form is embedded:[/directory][?members=N]";
+    private static final String MEMBER_FORM = "; the form is member:FILE, as in member:/etc/app/quorate.properties";
     private static final String MEMBERS = "members=";
 
     /**
@@ -47,22 +51,44 @@ public final class EmbeddedBackendProvider implements BackendProvider {
 
     @Override
     public Set<String> schemes() {
-        return Set.of("embedded");
+        return Set.of("embedded", "member");
     }
 
     /**
-     * Returns a client of a new ensemble, which is started with the first session.
+     * Returns a client of a new ensemble, which is started with the first session, or of a member that runs.
      *
      * @throws IllegalArgumentException naming the URI, what is wrong with it, and the form
      */
     @Override
     public Backend create(URI uri) {
+        if ("member".equalsIgnoreCase(uri.getScheme())) {
+            return MemberBackend.start(propertiesFile(uri));
+        }
         EnsembleOptions options = parse(uri);
         log.info(
                 "The quorum of {} is private to this client. Clients in this process share one through EmbeddedEnsemble.backend();"
-                        + " several processes need EnsembleMember or ZooKeeper servers",
+                        + " several processes need a member: URI, PostgreSQL or ZooKeeper",
                 uri);
         return EmbeddedEnsemble.of(options).newOwner();
+    }
+
+    /** Returns the file that a {@code member:} URI names. A host or a parameter may hold a secret, so none is shown. */
+    private static Path propertiesFile(URI uri) {
+        String path = uri.getSchemeSpecificPart();
+        if (path.isBlank() || path.equals("?")) {
+            throw refused("the URI names no file" + MEMBER_FORM);
+        }
+        if (path.matches("(?s)//(?!/).*")) {
+            throw refused("the URI of a member has no host: the addresses belong in its file" + MEMBER_FORM);
+        }
+        if (path.contains("?") || uri.getRawFragment() != null) {
+            throw refused("the URI of a member has no parameters: the settings belong in its file" + MEMBER_FORM);
+        }
+        try {
+            return Path.of(path);
+        } catch (InvalidPathException e) {
+            throw refused("the URI names no valid path (" + e.getReason() + ")" + MEMBER_FORM);
+        }
     }
 
     static EnsembleOptions parse(URI uri) {

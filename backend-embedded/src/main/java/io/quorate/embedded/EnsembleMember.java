@@ -38,6 +38,9 @@ import org.slf4j.Logger;
 /**
  * One member, in this process, of an ensemble whose members live in several.
  *
+ * <p>{@code Quorate.open("member:quorate.properties")} starts a member, waits for its quorum, and stops it with the
+ * client. Use this class if you also need the member's status, readiness or metrics, or want to change the members:
+ *
  * <pre>{@code
  * try (EnsembleMember member = EnsembleMember.of(MemberOptions.load(Path.of("quorate.properties"))).start()) {
  *     if (member.awaitServing(Duration.ofMinutes(10))) {
@@ -266,7 +269,7 @@ public final class EnsembleMember implements AutoCloseable {
         host.startMembers(incarnation);
     }
 
-    /** Returns the loop that drives this member, for tests. */
+    /** Returns the host that drives this member. */
     Host host() {
         return host;
     }

@@ -133,20 +133,31 @@ final class Settings {
             if (Files.size(from) > MAX_BYTES) {
                 throw new IllegalArgumentException("has more than " + MAX_BYTES + " bytes; a member needs a few lines");
             }
-            PlainText.parseProperties(Files.readAllBytes(from))
-                    .forEach((key, value) -> values.putIfAbsent(key, value.strip()));
+            Map<String, String> lines = PlainText.parseProperties(Files.readAllBytes(from));
+            if (!lines.isEmpty() && lines.keySet().stream().noneMatch(Settings::isKnown)) {
+                // The file may hold a secret, such as the cluster key. A list of its unknown keys would show that.
+                throw new IllegalArgumentException(
+                        "has none of a member's keys; name the properties file. The known keys are " + KEYS);
+            }
+            lines.forEach((key, value) -> values.putIfAbsent(key, value.strip()));
         } catch (NoSuchFileException e) {
             throw new IOException(
                     printable(from + " does not exist; write it as the operations page says, or name another file"), e);
+        } catch (IOException e) {
+            throw new IOException(
+                    printable(from + " cannot be read (" + e + "); name a file that this process may read"), e);
         } catch (IllegalArgumentException e) {
             throw refusedAsAWhole(String.valueOf(e.getMessage()), e);
         }
     }
 
+    private static boolean isKnown(String key) {
+        return KEYS.contains(key) || key.startsWith(MEMBER) || key.startsWith(PRINCIPAL);
+    }
+
     /** Refuses unknown keys first, because a misspelled one would otherwise be reported as missing. */
     private Settings checked() {
-        List<String> unknown =
-                names(key -> !KEYS.contains(key) && !key.startsWith(MEMBER) && !key.startsWith(PRINCIPAL));
+        List<String> unknown = names(key -> !isKnown(key));
         if (!unknown.isEmpty()) {
             throw refusedAsAWhole(
                     "has unknown keys: " + unknown + "; correct or remove them. The known keys are " + KEYS, null);

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.QuorateException;
 import io.quorate.QuorateListener;
 import io.quorate.Subscription;
 import io.quorate.internal.ClientResources;
@@ -96,13 +97,18 @@ public final class ClientLifecycle {
         return new AdminRequests(context, sessions);
     }
 
-    /** Opens the first session, waits for it, and returns the client. Closes it if that fails. */
+    /** Waits for the backend's quorum and for the first session, and returns the client. Closes it if that fails. */
     public <T> T open(T client) throws InterruptedException {
         try {
+            sessions.backend().awaitQuorum();
             CompletableFuture<T> opened = openAsync(client);
             sessions.letTimePass(opened, Await.FOREVER);
             return Await.forever(opened);
         } catch (Throwable e) {
+            if (ownBackend != null && e instanceof QuorateException) {
+                // An event loop may be closing the backend already. A caller that retries needs its port and directory.
+                closeAsync().join();
+            }
             closeOwnBackend();
             throw e;
         }

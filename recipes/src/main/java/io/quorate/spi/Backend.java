@@ -15,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Implementations are thread-safe. Creating a backend starts nothing; threads and connections begin with the first
  * {@link #open(SessionOptions)} and end with {@link #close()}. Threads should also end by themselves soon after the
- * last session; the contracts of the recipes expect that.
+ * last session; the contracts of the recipes expect that. The backend of a {@code member:} URI is the exception: its
+ * member runs from its creation, because the other members need it.
  */
 public interface Backend extends AutoCloseable {
 
@@ -33,6 +34,17 @@ public interface Backend extends AutoCloseable {
      */
     @ForAuthors
     CompletableFuture<Session> open(SessionOptions options);
+
+    /**
+     * Waits until a member that this backend has started is part of a quorum. A client calls this in its blocking
+     * {@code open}, before it asks for its first session. The default returns at once, which suits each backend whose
+     * servers start without this process.
+     *
+     * @throws BackendUnavailableException if there is no quorum within the backend's limit, or the member has halted
+     * @throws InterruptedException if the thread is interrupted while it waits
+     */
+    @ForAuthors
+    default void awaitQuorum() throws InterruptedException {}
 
     /** Returns the limits and properties of this backend; a constant that needs no connection. */
     @ForAuthors

@@ -16,7 +16,8 @@ public interface BackendProvider {
     Set<String> schemes();
 
     /**
-     * Creates a backend. Nothing is started and nothing is contacted yet.
+     * Creates a backend. Nothing is started and nothing is contacted yet, except for the member of a {@code member:}
+     * URI.
      *
      * @param uri an absolute URI whose scheme is one of {@link #schemes()}. If it names several hosts, the brackets of
      *     IPv6 addresses arrive as {@code %5B} and {@code %5D}, because {@link URI} refuses them there

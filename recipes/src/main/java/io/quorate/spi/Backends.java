@@ -3,9 +3,12 @@ package io.quorate.spi;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.Quorate;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,6 +28,8 @@ public final class Backends {
 
     private static final String EXAMPLE = "zookeeper://host1:2181,host2:2181/namespace";
 
+    private static final String MEMBER = "member:";
+
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*:");
 
     private static final Pattern HOST_AND_PORT = Pattern.compile("[^:/]+:[0-9]+([,/?]|$)");
@@ -36,7 +41,8 @@ public final class Backends {
             "postgresql", "io.quorate.postgres.PostgresBackendProvider",
             "postgres", "io.quorate.postgres.PostgresBackendProvider",
             "zookeeper", "io.quorate.remote.ZooKeeperBackendProvider",
-            "embedded", "io.quorate.embedded.EmbeddedBackendProvider");
+            "embedded", "io.quorate.embedded.EmbeddedBackendProvider",
+            "member", "io.quorate.embedded.EmbeddedBackendProvider");
 
     private static final String MERGE = "merge the service files: in Maven Shade with the ServicesResourceTransformer,"
             + " in Gradle Shadow with mergeServiceFiles() and duplicatesStrategy INCLUDE";
@@ -44,7 +50,8 @@ public final class Backends {
     private Backends() {}
 
     /**
-     * Creates a backend, which the caller closes. Nothing is started and nothing is contacted yet.
+     * Creates a backend, which the caller closes. Nothing is started and nothing is contacted yet, unless the URI
+     * {@linkplain #startsMember starts a member}. That fails as {@link Quorate.Builder#openLazily(String)} says.
      *
      * @throws IllegalArgumentException if the URI is malformed or no provider knows its scheme
      */
@@ -61,6 +68,15 @@ public final class Backends {
             }
         }
         throw unknown(scheme, others);
+    }
+
+    /**
+     * Returns whether a URI has the scheme {@code member:}. Its backend starts a member of a quorum, which takes a data
+     * directory and a port. A tool that only wants to connect refuses such a URI.
+     */
+    @ForAuthors
+    public static boolean startsMember(String uri) {
+        return uri.regionMatches(true, 0, MEMBER, 0, MEMBER.length());
     }
 
     /**
@@ -81,6 +97,9 @@ public final class Backends {
     /** Reads a URI. A malformed one may contain a password, so neither the message nor the cause repeats it. */
     private static URI parse(String uri) {
         requireNonNull(uri, "uri");
+        if (startsMember(uri)) {
+            return memberUri(uri.substring(MEMBER.length()));
+        }
         // A connect string, such as localhost:2181, would pass for a URI with a scheme.
         if (!SCHEME.matcher(uri).lookingAt() || HOST_AND_PORT.matcher(uri).lookingAt()) {
             throw new IllegalArgumentException(
@@ -97,6 +116,12 @@ public final class Backends {
             throw new IllegalArgumentException(printable("not a URI (" + e.getReason() + " at index " + e.getIndex()
                     + "); a backend URI reads like " + EXAMPLE + " or embedded:"));
         }
+    }
+
+    /** Escapes the whole path, so that {@code "member:" + path} works with spaces, percent signs and backslashes. */
+    private static URI memberUri(String path) {
+        String escaped = URLEncoder.encode(path, StandardCharsets.UTF_8).replace("+", "%20");
+        return URI.create(MEMBER + (escaped.isEmpty() ? "?" : escaped));
     }
 
     /** {@link URI} accepts the brackets of an IPv6 address only if that is the only host. */
@@ -123,7 +148,7 @@ public final class Backends {
         return new IllegalArgumentException(printable("no backend for the scheme '" + scheme
                 + "' is on the class path; present: " + (known.isEmpty() ? "none" : String.join(", ", known))
                 + ". Add io.quorate:quorate-backend-postgres for postgresql://, io.quorate:quorate-backend-remote for"
-                + " zookeeper://, or io.quorate:quorate-backend-embedded for embedded:"
+                + " zookeeper://, or io.quorate:quorate-backend-embedded for member: and embedded:"
                 + (own == null ? ". If a fat jar contains another backend, " + MERGE : "")));
     }
 }

@@ -120,6 +120,12 @@ public final class GuardedBackend implements Backend {
     }
 
     @Override
+    @ForAuthors
+    public void awaitQuorum() throws InterruptedException {
+        backend.awaitQuorum();
+    }
+
+    @Override
     public String address() {
         return backend.address();
     }

@@ -102,7 +102,8 @@ public final class Backups {
      * {@linkplain #cancelMove(Backend) cancel} it, with a client that was
      * {@linkplain Quorate.Builder#openLazily(String) opened lazily}.
      *
-     * @param uri the target; the clients of the source learn it without its user and its parameters
+     * @param uri the target; the clients of the source learn it without its user and its parameters. A {@code member:}
+     *     URI is refused
      * @throws IOException if the directory for temporary files has no room for two backups
      * @throws TransferRefusedException if the target is not empty, a place {@linkplain Doubt looks wrong}, or a loss is
      *     not confirmed

@@ -192,6 +192,7 @@ final class TransferChecksTest extends TwoSites {
         isRefused(() -> move(options().saveDirectory(missing)), "cannot be saved in");
         isRefused(() -> source.backups().move(source.backend(), "old", options().build()), "the target is the source");
         isRefused(() -> source.backups().move("embedded:?members=3", options().build()), "only in memory");
+        isRefused(() -> source.backups().move("member:1.properties", options().build()), "would start that member");
 
         assertThat(List.of(source, target))
                 .allMatch(site -> site.entry("/shop/~generation").isEmpty());

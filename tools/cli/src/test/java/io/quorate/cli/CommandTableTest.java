@@ -354,6 +354,19 @@ final class CommandTableTest {
     }
 
     @Test
+    void memberUriIsRefusedBeforeItsFileIsRead() {
+        opener = Quorate.Builder::open;
+        String member = "member:" + directory.resolve("1.properties");
+        uri = "embedded:" + directory.resolve("data");
+        assertThat(run(FAILED, in("/", "move --to " + member)).err()).contains("would start that member inside");
+
+        uri = member;
+        for (String line : List.of("who", "lock a -- true", "members", "inspect", "backup DIR/b", "move --cancel")) {
+            assertThat(run(FAILED, in("/", line)).err()).contains("would start that member inside", "--config");
+        }
+    }
+
+    @Test
     void cronJobKeepsWorkingWhenAnApplicationJoins() {
         run(FAILED, in("/cron", "who"));
         assertThat(run(0, in("/cron", "lock a -- true")).err()).contains("first use");

@@ -310,6 +310,10 @@ public final class Transfers {
             throw new TransferRefusedException(
                     "that backend keeps its data only in memory; name a directory, as in embedded:/var/lib/app");
         }
+        if (Backends.startsMember(uri)) {
+            throw new TransferRefusedException("a member: URI would start that member only for the move; name the"
+                    + " ZooKeeper port of a running member, or pass the backend of one");
+        }
         try (Backend target = Backends.create(uri)) {
             return move(target, locationOf(uri), options);
         }

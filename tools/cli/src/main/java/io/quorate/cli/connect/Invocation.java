@@ -248,6 +248,7 @@ public abstract class Invocation implements Runnable {
             throw new IllegalArgumentException("name the backend with --uri or in QUORATE_CLI_URI,"
                     + " for example postgresql://app@localhost/shop or zookeeper://localhost:2181/shop");
         }
+        Uris.refuseMember(uri);
         return createsSchema ? uri : Uris.existing(uri);
     }
 

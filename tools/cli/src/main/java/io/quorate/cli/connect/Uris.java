@@ -1,9 +1,10 @@
 package io.quorate.cli.connect;
 
+import io.quorate.spi.Backends;
 import java.net.URI;
 import java.nio.file.Path;
 
-/** Keeps a mistyped URI from creating a schema, nodes or a directory. */
+/** Keeps a mistaken URI from creating a schema, nodes or a directory, and from starting a member. */
 public final class Uris {
 
     private Uris() {}
@@ -22,6 +23,15 @@ public final class Uris {
             }
         }
         return uri.matches("(?i)postgres(ql)?:.*") ? withDefault(uri, "createSchema", false) : uri;
+    }
+
+    /** Refuses a URI that would start a member. The command would take the directory and the port of an instance. */
+    public static void refuseMember(String uri) {
+        if (Backends.startsMember(uri)) {
+            throw new IllegalArgumentException("a member: URI would start that member inside this command. Set"
+                    + " zookeeper.port in its file, and connect to the running member with zookeeper://localhost:PORT."
+                    + " The commands members, member and serve take the file with --config");
+        }
     }
 
     /** Returns whether an embedded ensemble has used the directory. */

@@ -53,6 +53,13 @@ public class ClientConfiguration {
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     Backend quorateBackend(QuorateConnectionDetails details) {
+        if (Backends.startsMember(details.uri())) {
+            // A member behind a URI would be missing from the application's readiness and metrics.
+            throw new StartException(
+                    "The starter does not start a member from a member: URI.",
+                    "Remove quorate.uri, and set quorate.member.config to the path of the member's properties file.",
+                    null);
+        }
         try {
             return Backends.create(details.uri());
         } catch (IllegalArgumentException e) {

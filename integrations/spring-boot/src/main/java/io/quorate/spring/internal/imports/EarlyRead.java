@@ -187,6 +187,10 @@ final class EarlyRead {
 
     private void connect(QuorateProperties client) throws InterruptedException, IOException, SQLException {
         String uri = client.uri();
+        if (uri != null && Backends.startsMember(uri)) {
+            // The client bean refuses this URI, so no member may start here.
+            return;
+        }
         // A private backend lives in memory, so a new one would have nothing to read.
         boolean hasUri = StringUtils.hasText(uri) && !BackendChoice.PRIVATE.equals(uri);
         if (!hasUri && database.isEmpty()) {

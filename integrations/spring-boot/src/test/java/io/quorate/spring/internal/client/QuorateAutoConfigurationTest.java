@@ -149,6 +149,7 @@ final class QuorateAutoConfigurationTest {
             quorate.uri=                   | quorate.uri is missing            | quorate.enabled=false
             quorate.uri=etcd://localhost   | no backend for the scheme 'etcd'  | Correct quorate.uri
             quorate.uri=localhost:2181     | begins with a scheme              | Correct quorate.uri
+            quorate.uri=member:a.txt       | does not start a member           | quorate.member.config
             quorate.member.config=none.txt | none.txt                          | quorate.member.config
             quorate.member.adresses=a      | [quorate.member.adresses]         | Correct that setting
             quorate.member.directory=data  | quorate.member.addresses is miss  | Correct that setting

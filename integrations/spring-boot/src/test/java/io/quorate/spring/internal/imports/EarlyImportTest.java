@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,19 @@ final class EarlyImportTest extends EarlyImportFixture {
                 .hasMessageContaining("cannot set " + String.join(", ", keys) + ":");
         assertThatThrownBy(() -> start(Shop.class, IMPORT, "--quorate.uri=${shop.backend}"))
                 .hasMessageContaining("needs shop.backend to connect");
+    }
+
+    @Test
+    void importStartsNoMemberFromAUri(@TempDir Path folder) throws IOException {
+        Path key = Files.writeString(folder.resolve("key"), "ab".repeat(32));
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        Path file = Files.writeString(
+                folder.resolve("member.properties"),
+                "cluster=a\nmember=1\nmember.1=127.0.0.1:0\ndirectory=data\nkey.file=key\nbootstrap=true");
+
+        assertThatThrownBy(() -> start(Shop.class, IMPORT, "--quorate.uri=member:" + file))
+                .hasStackTraceContaining("does not start a member");
+        assertThat(folder.resolve("data")).doesNotExist();
     }
 
     @Test
