@@ -286,7 +286,7 @@ public final class Admin implements RecipeHost {
     }
 
     /**
-     * Deletes the data of a name that you no longer use: the permits of a semaphore, the history and the pause of a
+     * Deletes the data of a name that you no longer use: the override of a semaphore, the history and the pause of a
      * job, the plan of shards, a counter, a value, or the entries of a service or an id generator. A client that uses
      * the name afterwards, or begins to at the same moment, starts with its defaults. Tokens and ids still never
      * repeat.

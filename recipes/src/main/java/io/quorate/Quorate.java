@@ -147,11 +147,14 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns the semaphore of the given name, with default options: one permit, unless another number is stored. The
-     * first acquisition stores this number for all clients. {@link DistributedSemaphore#builder} sets another one.
+     * Returns the semaphore of the given name, with default options. {@link DistributedSemaphore#builder} has more.
+     *
+     * @param permits how many permits there are, unless they are {@linkplain DistributedSemaphore#setPermits
+     *     overridden}
+     * @throws IllegalArgumentException if there are fewer than 1
      */
-    public DistributedSemaphore semaphore(String name) {
-        return DistributedSemaphore.builder(name).build(this);
+    public DistributedSemaphore semaphore(String name, int permits) {
+        return DistributedSemaphore.builder(name, permits).build(this);
     }
 
     /**

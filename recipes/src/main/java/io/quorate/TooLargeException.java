@@ -1,9 +1,6 @@
 package io.quorate;
 
-/**
- * A request exceeds a limit: one of the backend's {@link io.quorate.spi.Capabilities}, or the permits of a semaphore.
- * Nothing happened.
- */
+/** A request exceeds one of the backend's {@link io.quorate.spi.Capabilities}. Nothing happened. */
 public final class TooLargeException extends QuorateException {
 
     private static final long serialVersionUID = 1L;

@@ -126,7 +126,10 @@ final class WayOutTest {
                         kind,
                         (client, name) -> client.readWriteLock(name).readLock().acquire(MAX_WAIT));
             case SEMAPHORE ->
-                names(kind, (client, name) -> client.semaphore(name).compareAndSetPermits(1, 2));
+                names(kind, (client, name) -> {
+client.semaphore(name, 1).setPermits(2);
+return name;
+});
             case ATOMIC_LONG ->
                 names(kind, (client, name) -> client.atomicLong(name).addAndGet(1));
             case ATOMIC_VALUE ->
@@ -333,17 +336,13 @@ final class WayOutTest {
         Quorate first = open(ensemble);
         first.atomicLong("counter").addAndGet(9);
         long id = first.idGenerator("ids").next();
-        DistributedSemaphore.builder("pool")
-                .initialPermits(1)
-                .build(first)
-                .acquire(MAX_WAIT)
-                .close();
+        DistributedSemaphore.builder("pool", 1).build(first).acquire(MAX_WAIT).close();
         fillWithEmptyEntries(limit, first);
 
         Quorate second = open(ensemble);
         assertThat(second.atomicLong("counter").addAndGet(991)).isEqualTo(1_000);
         second.lock("lock").acquire(MAX_WAIT).close();
-        second.semaphore("pool").acquire(MAX_WAIT).close();
+        second.semaphore("pool", 1).acquire(MAX_WAIT).close();
         assertThat(second.idGenerator("ids").next()).isGreaterThan(id);
     }
 

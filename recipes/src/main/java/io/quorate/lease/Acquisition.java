@@ -220,9 +220,9 @@ final class Acquisition<T> {
         isBehindOwnLease = false;
         round = next;
         try {
-            QueueSetting setting = spec.setting();
+            Key setting = spec.setting();
             if (setting != null) {
-                // The grant depends on a stored value, such as the permits of a semaphore.
+                // The grant depends on a stored value, such as the override of a semaphore's permits.
                 spec.queues().forEach(queue -> queues.watchSetting(queue, setting));
             }
             queues.join(next.parts, spec.label(), spec.note());
@@ -572,6 +572,9 @@ final class Acquisition<T> {
 
     /** Returns which leases or waiters are ahead, in words. */
     String describeBlockers() {
+        if (spec.setting() != null) {
+            return "others hold it or wait for it, or an override limits it; wait longer, or see 'quorate who'";
+        }
         return isBehindOwnLease
                 ? "this thread has acquired it before, and a lease from acquire is not re-entrant;"
                         + " close that lease first, or use run or call for both"

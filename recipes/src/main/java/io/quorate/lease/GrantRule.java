@@ -44,13 +44,20 @@ public interface GrantRule {
     }
 
     /**
+     * Returns whether a {@link QueueView} shows a ticket as a holder although the rule blocks it now, because it was
+     * granted before the setting changed. By default it does not.
+     */
+    default boolean heldBefore(Entry ticket, Entry setting) {
+        return false;
+    }
+
+    /**
      * The queue as one ticket sees it.
      *
      * @param label the label of that ticket
      * @param ahead the tickets ahead, in the order of the queue; some of them may have left
      * @param sharing those of them that are known to {@linkplain TicketLease#share share} their grant
-     * @param setting the {@linkplain WaitQueue.Builder#setting entry} on which the rule depends; empty if there is
-     *     none, or if the session has not read it yet
+     * @param setting the {@linkplain WaitQueue.Builder#setting entry} on which the rule depends; empty if there is none
      */
     record QueueState(String label, List<QueueEntry> ahead, Set<QueueEntry> sharing, Optional<Entry> setting) {
         @Override

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when the tickets (queue entries) of one session in one lock queue are granted. It holds the session's waiters
  * and holders, and evaluates the {@link GrantRule} whenever its {@link QueueTracker} reports a change. The rule may
- * also depend on a <i>setting</i>: a separate entry, such as the permits of a semaphore.
+ * also depend on a <i>setting</i>: a separate entry, such as the override of a semaphore's permits. No ticket is
+ * granted until the session knows whether that entry exists.
  *
  * <p>This class evaluates only the session's first waiter, and watches only the tickets that block it, because no later
  * waiter can be granted earlier. So a hand-over is one notification to one session. It needs no request if the waiter
@@ -97,18 +98,15 @@ final class LocalQueue implements QueueTracker.Listener {
     }
 
     /** Begins to watch the setting on which the rule of the queue depends. Later requests are sent after this one. */
-    void watchSetting(QueueSetting wanted) {
+    void watchSetting(Key key) {
         if (setting == null || setting.failure() != null) {
-            setting = new SettingWatch(session, wanted, this::settingChanged, this::settingDeleted, this::cannotWait);
+            setting = new SettingWatch(session, key, this::settingChanged, this::cannotWait);
         }
     }
 
-    /** Stops an idle queue's watch, which would create the setting again and so undo the deletion of the name. */
-    private void settingDeleted() {
-        if (isIdle() && setting != null) {
-            setting.close();
-            setting = null;
-        }
+    /** Returns whether the rule can be evaluated. Until then, a waiter does not know whether it has to wait. */
+    private boolean isSettingKnown() {
+        return setting == null || setting.isKnown();
     }
 
     /** Remembers exclusive tickets that were seen to share their grant, as a downgraded write lock does. */
@@ -363,8 +361,7 @@ final class LocalQueue implements QueueTracker.Listener {
         Decision decision = listed ? decide(waiter) : decide(waiter, List.of());
         if (decision instanceof Decision.Refused refused) {
             refuse(waiter, refused.cause());
-        } else if (decision instanceof Decision.Blocked blocking
-                && !blocking.blockers().isEmpty()) {
+        } else if (decision instanceof Decision.Blocked && isSettingKnown()) {
             waiter.hasToWait();
         } else {
             return false;
@@ -386,6 +383,9 @@ final class LocalQueue implements QueueTracker.Listener {
     }
 
     private Decision decide(Waiter waiter, List<QueueEntry> ahead) {
+        if (!isSettingKnown()) {
+            return Decision.blockedBy(List.of());
+        }
         SettingWatch current = setting;
         Optional<Entry> known = current == null ? Optional.empty() : current.current();
         try {
@@ -417,12 +417,8 @@ final class LocalQueue implements QueueTracker.Listener {
             if (waiter.isEnded()) {
                 continue;
             }
-            Decision alone = decide(waiter, List.of());
-            if (alone instanceof Decision.Refused refused) {
+            if (decide(waiter, List.of()) instanceof Decision.Refused refused) {
                 refuse(waiter, refused.cause());
-            } else if (alone instanceof Decision.Blocked) {
-                // The setting exists, but is malformed.
-                waiter.hasToWait();
             }
         }
         evaluate();
@@ -471,7 +467,7 @@ final class LocalQueue implements QueueTracker.Listener {
         Ticket ticket = waiter.ticket();
         if (decision instanceof Decision.Blocked blocking) {
             tracker.watchBlockers(blocking.blockers(), isReadAgain(waiter, blocking));
-            blocked = !blocking.blockers().isEmpty();
+            blocked = isSettingKnown();
             if (blocked) {
                 notifyWaiting();
             }

@@ -43,7 +43,8 @@ public record QueueView(List<Contender> holders, List<Contender> waiters) {
                 continue;
             }
             String label = name.get().label();
-            boolean holds = rule.evaluate(new QueueState(label, ahead, sharing, setting)) instanceof Decision.Granted;
+            boolean holds = rule.evaluate(new QueueState(label, ahead, sharing, setting)) instanceof Decision.Granted
+                    || (setting.isPresent() && rule.heldBefore(entry, setting.get()));
             (holds ? holders : waiters).add(Contender.of(entry, rule.mode(label), rule.permits(label)));
             QueueEntry ticket = new QueueEntry(entry.key(), name.get());
             ahead.add(ticket);

@@ -21,8 +21,8 @@ import java.util.function.Function;
  * result is keyed by name, and is the state of {@link WaitQueue#watchAll}. Used by one thread at a time.
  *
  * <p>A queue is a key whose children are tickets, one for each holder or waiter. The rule that tells these apart may
- * need the queue's <i>setting</i>, such as the permits of a semaphore. That entry has the queue's name below another
- * root.
+ * need the queue's <i>setting</i>, such as the override of a semaphore's permits. That entry has the queue's name below
+ * another root.
  */
 final class QueuesProjection implements Projection<SortedMap<String, QueueView>> {
 

@@ -67,10 +67,8 @@ final class SessionQueues {
         return Optional.ofNullable(locals.get(queue)).flatMap(local -> local.acquiredBy(thread));
     }
 
-    /**
-     * Begins to watch the entry on which a queue's rule depends, such as a semaphore's permits. The caller joins next.
-     */
-    void watchSetting(Key queue, QueueSetting setting) {
+    /** Begins to watch the entry on which a queue's rule depends. The caller joins next. */
+    void watchSetting(Key queue, Key setting) {
         local(queue).watchSetting(setting);
         // The watch must also end if the backend refuses the ticket at once.
         sweepLater();

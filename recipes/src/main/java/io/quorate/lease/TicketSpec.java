@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param label the label of the tickets
  * @param note the value of the tickets
  * @param rule decides when a ticket is granted
- * @param setting the entry on which the rule depends, or {@code null}
+ * @param setting the key of the entry on which the rule depends, or {@code null}
  * @param policy what the lease does while its session is suspended
  * @param isReentrant whether the nested calls of a thread share a lease
  */
@@ -27,7 +27,7 @@ record TicketSpec(
         String label,
         Bytes note,
         GrantRule rule,
-        @Nullable QueueSetting setting,
+        @Nullable Key setting,
         SuspensionPolicy policy,
         boolean isReentrant) {
 

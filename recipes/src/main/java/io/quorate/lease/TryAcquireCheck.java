@@ -9,7 +9,6 @@ import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.TicketName;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -66,19 +65,12 @@ final class TryAcquireCheck {
         return tickets(listing.keys()).stream().takeWhile(isOwn.negate()).toList();
     }
 
-    /** Reads the entry on which the rule depends, such as a semaphore's permits; empty if the rule needs none. */
+    /** Reads the entry on which the rule depends; empty if it does not exist, or if the rule needs none. */
     private CompletableFuture<Optional<Entry>> setting() {
-        QueueSetting setting = spec.setting();
-        if (setting == null) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        return session.get(setting.key(), Read.SYNCED)
-                // Without the setting there is no ticket either: the first client that takes one creates it.
-                .thenApply(found -> Optional.of(found.orElseGet(() -> unwritten(setting))));
-    }
-
-    private static Entry unwritten(QueueSetting setting) {
-        return new Entry(setting.key(), setting.initial(), 0, 0, null, Instant.EPOCH);
+        Key setting = spec.setting();
+        return setting == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : session.get(setting, Read.SYNCED);
     }
 
     private CompletableFuture<Boolean> isFree(QueueState queue) {

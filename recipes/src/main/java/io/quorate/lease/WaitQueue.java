@@ -3,7 +3,6 @@ package io.quorate.lease;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.ForAuthors;
 import io.quorate.Key;
@@ -276,10 +275,10 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
 
     /** Reads the queue on a session, for {@link RecipeContext#call}. The future completes on the event loop. */
     public final CompletableFuture<QueueView> list(Session session) {
-        QueueSetting setting = spec.setting();
+        Key setting = spec.setting();
         CompletableFuture<Optional<Entry>> stored = setting == null
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : session.get(setting.key(), Read.SYNCED);
+                : session.get(setting, Read.SYNCED);
         return session.list(queue(), Listing.Content.ENTRIES, Read.SYNCED)
                 .thenCombine(stored, (listing, found) -> QueueView.of(listing.entries(), found, spec.rule()));
     }
@@ -395,7 +394,7 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
         private GrantRule rule = GrantRule.FIRST_ONLY;
         private String label = "x";
         private TicketNote fields = TicketNote.ownedBy("");
-        private @Nullable QueueSetting setting;
+        private @Nullable Key setting;
         private SuspensionPolicy suspensionPolicy = SuspensionPolicy.UNTIL_DEADLINE;
         private boolean isReentrant;
 
@@ -438,13 +437,11 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
         }
 
         /**
-         * Lets the rule depend on an entry, such as the number of permits. Waiters watch it, and evaluate the rule
-         * again when it changes.
-         *
-         * @param initial the value with which an acquisition creates the entry if it is missing
+         * Lets the rule depend on an entry, such as the override of a semaphore's permits. The entry need not exist,
+         * and no acquisition writes it. Waiters watch it, and evaluate the rule once they know it and when it changes.
          */
-        public Builder setting(Key key, Bytes initial) {
-            this.setting = new QueueSetting(requireNonNull(key, "key"), requireNonNull(initial, "initial"));
+        public Builder setting(Key key) {
+            this.setting = requireNonNull(key, "key");
             return this;
         }
 

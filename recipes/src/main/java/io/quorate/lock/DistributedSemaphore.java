@@ -12,7 +12,9 @@ import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
 import io.quorate.lease.WaitQueue;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.RecipeHost;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,17 +26,22 @@ import java.util.concurrent.CompletableFuture;
  * of its permits while it waits for the others. Acquiring through this interface takes one permit; {@link #withPermits}
  * takes more.
  *
- * <p><b>The number of permits</b> is stored in the backend and can change while the semaphore is in use. If it rises,
- * waiters enter. If it falls, holders keep their permits, and no waiter enters until enough permits were released. An
- * acquisition of more permits than the semaphore has would block everything behind it. It fails with
- * {@link io.quorate.TooLargeException}, either at once or when the number falls.
+ * <p><b>The number of permits</b> comes from the code, and the backend does not keep it. Each acquisition counts with
+ * the number of its own semaphore object. If objects of one name have different numbers, as two releases have during a
+ * deployment, the permits in use never exceed the largest number, and the queue keeps its order.
+ *
+ * <p><b>An override</b> replaces the numbers of all clients, from {@link #setPermits} until {@link #clearOverride}. If
+ * the number rises, waiters enter. If it falls, holders keep their permits, and no waiter enters until enough permits
+ * were released.
  *
  * <p><b>A release</b> notifies the first waiter, and the waiters that watched exactly this holder. There are none if
  * the permits are released in the order of their acquisition, and otherwise fewer than there are permits. A waiter that
  * waits for more than eight holders at the same time watches the whole queue.
  *
- * <p>{@link #view()} distinguishes holders from waiters by the present number of permits. After the number has fallen,
- * it may list holders as waiters for a while.
+ * <p>{@link #view()}, {@link #requestRevocation} and the methods for the override do not depend on the number of this
+ * object, so a tool may pass any number. The view computes the holders from the queue. It may misplace an acquisition
+ * that was granted just as the override was set. After you have cleared an override above the number in the code, it
+ * lists the surplus holders as waiters.
  *
  * <p>Tokens increase in the order of the queue. They identify holders, but cannot fence them, because several hold at
  * the same time. A commit with the guard of a lease happens only while the permits of that lease are held.
@@ -45,36 +52,49 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
     @ForAuthors
     Key ROOT = Key.of("/semaphores/queues");
 
-    /** The key above the numbers of permits of all semaphores. */
+    /** The key above the overrides of all semaphores. */
     @ForAuthors
     Key PERMITS_ROOT = Key.of("/semaphores/permits");
 
-    /** Returns a builder of the semaphore of a name. All clients on the same backend and namespace share it. */
-    static Builder builder(String name) {
-        return new Builder(name);
+    /**
+     * Returns a builder of the semaphore of a name. All clients on the same backend and namespace share it.
+     *
+     * @param permits how many permits there are, unless they are {@linkplain #setPermits overridden}
+     * @throws IllegalArgumentException if there are fewer than 1
+     */
+    static Builder builder(String name, int permits) {
+        return new Builder(name, permits);
     }
 
     /** Watches the holders and waiters of all semaphores, by their names. For tools. */
     @ForAuthors
     static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host) {
-        return WaitQueue.watchAll(host, ROOT, PERMITS_ROOT, new SemaphoreRule("semaphore"));
+        return WaitQueue.watchAll(host, ROOT, PERMITS_ROOT, new SemaphoreRule());
+    }
+
+    /** Watches the permits of all semaphores that have an override, by their names. For tools. */
+    @ForAuthors
+    static Watcher<SortedMap<String, Integer>> watchOverrides(RecipeHost host) {
+        return CachingWatcher.start(
+                host, "overrides below", PERMITS_ROOT.toString(), PERMITS_ROOT, new OverridesProjection());
     }
 
     /**
      * Returns a view by which each acquisition takes the given number of permits at once.
      *
-     * @param permits at least 1
-     * @throws IllegalArgumentException if it is less
+     * <p>While an override allows fewer, such an acquisition waits, and so do all behind it. They continue when the
+     * override is raised or cleared, or when the acquisition times out or is cancelled.
+     *
+     * @param permits from 1 to the number with which this object was created, whatever the override is
+     * @throws IllegalArgumentException if it is outside that range
      */
     Acquirable<LockLease> withPermits(int permits);
 
     /**
-     * Returns the number of permits there are in all. As long as none is stored, it is the
-     * {@linkplain Builder#initialPermits initial number} of this very object, and others may see another one.
+     * Returns the number of permits there are in all: the override, or else the number of this object.
      *
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
-     * @throws IllegalStateException if the stored value is not a number; {@link #setPermits} replaces it
      */
     int permits() throws InterruptedException;
 
@@ -83,8 +103,7 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
 
     /**
      * Returns how many permits are free, for display; the number may have changed when this returns. Waiters may be
-     * ahead of a new acquisition. Never negative. After the number of permits has fallen, some holders may not be
-     * counted.
+     * ahead of a new acquisition. Never negative. It counts the holders that {@link #view()} lists.
      *
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
@@ -95,7 +114,9 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
     CompletableFuture<Integer> availablePermitsAsync();
 
     /**
-     * Sets the number of permits for all clients.
+     * Overrides the number of permits for all clients. The override outlasts restarts and deployments, until
+     * {@link #clearOverride} ends it. With 0 permits, acquisitions wait. Clients learn of it by a watch, so one may
+     * still grant permits by the former number just after this call has returned.
      *
      * @param permits not negative
      * @throws IllegalArgumentException if it is negative
@@ -105,41 +126,46 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
      */
     void setPermits(int permits) throws InterruptedException;
 
-    /** Sets the number of permits for all clients, without blocking. See {@link #setPermits}. */
+    /** Overrides the number of permits for all clients, without blocking. See {@link #setPermits}. */
     CompletableFuture<Void> setPermitsAsync(int permits);
 
     /**
-     * Sets the number of permits for all clients if it has the expected value. Errors as for {@link #setPermits}.
+     * Returns the number of permits that {@link #setPermits} has stored; empty if the numbers in the code count. A
+     * stored value that is not a number counts as 0.
      *
-     * @return whether the number had the expected value and was set
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
+     * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      */
-    boolean compareAndSetPermits(int expected, int permits) throws InterruptedException;
+    OptionalInt permitsOverride() throws InterruptedException;
 
-    /** Sets the number of permits if it has the expected value, without blocking. See {@link #compareAndSetPermits}. */
-    CompletableFuture<Boolean> compareAndSetPermitsAsync(int expected, int permits);
+    /** Reads the override. See {@link #permitsOverride()}. */
+    CompletableFuture<OptionalInt> permitsOverrideAsync();
+
+    /**
+     * Ends the override, so that the numbers in the code count again. Errors as for {@link #setPermits}.
+     *
+     * @return false if there was no override
+     * @throws InterruptedException if the thread is interrupted while it waits for the answer; it may have happened
+     */
+    boolean clearOverride() throws InterruptedException;
+
+    /** Ends the override, without blocking. See {@link #clearOverride}. */
+    CompletableFuture<Boolean> clearOverrideAsync();
 
     /** Builds a semaphore. Reusable, but not thread-safe. */
     final class Builder {
 
         private final String name;
-        private int initialPermits = 1;
+        private final int permits;
         private SuspensionPolicy suspensionPolicy = SuspensionPolicy.UNTIL_DEADLINE;
 
-        private Builder(String name) {
+        private Builder(String name, int permits) {
             this.name = requireNonNull(name, "name");
-        }
-
-        /**
-         * Sets the number of permits until {@link DistributedSemaphore#setPermits} changes it. The default is 1. The
-         * first client that acquires stores it in the backend, and later values are ignored.
-         *
-         * @throws IllegalArgumentException if it is negative
-         */
-        public Builder initialPermits(int value) {
-            QueueSemaphore.refuseNegative(value);
-            this.initialPermits = value;
-            return this;
+            if (permits < 1) {
+                throw new IllegalArgumentException(
+                        "a semaphore has at least 1 permit, not " + permits + "; to pause it, call setPermits(0)");
+            }
+            this.permits = permits;
         }
 
         /**
@@ -157,7 +183,7 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
          * @throws io.quorate.SessionClosedException if the client is closed
          */
         public DistributedSemaphore build(RecipeHost host) {
-            return new QueueSemaphore(host.context(), name, initialPermits, suspensionPolicy);
+            return new QueueSemaphore(host.context(), name, permits, suspensionPolicy);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
 import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.AuditedAction;
+import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.Update;
@@ -21,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Implements {@link DistributedSemaphore} as a {@link WaitQueue} whose oldest entries hold it, as many as fit into the
- * permits; see {@link SemaphoreRule}. This class adds reading and changing the number of permits, which is a separate
- * entry.
+ * permits; see {@link SemaphoreRule}. This class adds reading and changing the override of the permits, which is a
+ * separate entry.
  */
 final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
@@ -30,20 +31,20 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
     private final RecipeContext context;
     private final Key permitsKey;
-    private final int initialPermits;
+    private final int permitsInCode;
 
-    QueueSemaphore(RecipeContext context, String name, int initialPermits, SuspensionPolicy policy) {
+    QueueSemaphore(RecipeContext context, String name, int permits, SuspensionPolicy policy) {
         super(
                 WaitQueue.builder(name, RecipeKeys.ofAnyName(context, ROOT, name))
                         .description(describe(name))
-                        .rule(new SemaphoreRule(describe(name)))
-                        .label(SemaphoreRule.label(1))
-                        .setting(permitsKey(context, name), SemaphoreRule.setting(initialPermits))
+                        .rule(new SemaphoreRule())
+                        .label(SemaphoreRule.label(1, permits))
+                        .setting(permitsKey(context, name))
                         .suspensionPolicy(policy),
                 context);
         this.context = context;
         this.permitsKey = permitsKey(context, name);
-        this.initialPermits = initialPermits;
+        this.permitsInCode = permits;
     }
 
     private static Key permitsKey(RecipeContext context, String name) {
@@ -59,29 +60,38 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
         if (permits < 1) {
             throw new IllegalArgumentException("an acquisition takes at least 1 permit, not " + permits);
         }
-        return withLabel(SemaphoreRule.label(permits));
+        if (permits > permitsInCode) {
+            throw new IllegalArgumentException(printable(this + " has " + permitsInCode
+                    + " permits, so an acquisition cannot take " + permits + "; take fewer, or give it more"));
+        }
+        return withLabel(SemaphoreRule.label(permits, permitsInCode));
     }
 
     @Override
     public int permits() throws InterruptedException {
-        return permits(context.await("reading the permits of " + this, this::reading));
+        return permitsOverride().orElse(permitsInCode);
     }
 
     @Override
     public CompletableFuture<Integer> permitsAsync() {
-        return context.onCallbackExecutor(reading().thenApply(this::permits));
+        return context.onCallbackExecutor(reading().thenApply(override -> override.orElse(permitsInCode)));
     }
 
-    private CompletableFuture<Optional<Entry>> reading() {
-        return context.call(session -> session.get(permitsKey, Read.LATEST));
+    @Override
+    public OptionalInt permitsOverride() throws InterruptedException {
+        return context.await("reading the permits of " + this, this::reading);
     }
 
-    private int permits(Optional<Entry> found) {
-        return found.isEmpty()
-                ? initialPermits
-                : SemaphoreRule.storedPermits(found.get())
-                        .orElseThrow(() -> new IllegalStateException(printable(
-                                "the value of " + permitsKey + " is not a number of permits; set them again")));
+    @Override
+    public CompletableFuture<OptionalInt> permitsOverrideAsync() {
+        return context.onCallbackExecutor(reading());
+    }
+
+    private CompletableFuture<OptionalInt> reading() {
+        return context.call(session -> session.get(permitsKey, Read.LATEST))
+                .thenApply(found -> found.isEmpty()
+                        ? OptionalInt.empty()
+                        : OptionalInt.of(PermitsOverride.of(found.get()).permits()));
     }
 
     @Override
@@ -95,63 +105,82 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
     }
 
     private CompletableFuture<Integer> counting() {
-        return reading().thenCombine(context.call(this::list), (found, queue) -> free(permits(found), queue));
+        return reading()
+                .thenCombine(
+                        context.call(this::list), (override, queue) -> free(override.orElse(permitsInCode), queue));
     }
 
-    /**
-     * Counts the free permits. A waiter that asks for more than the semaphore has is refused. If the view lists one all
-     * the same, it is a holder from before the limit was lowered, and nothing is free.
-     */
     private static int free(int permits, QueueView queue) {
-        boolean overdrawn = queue.waiters().stream().anyMatch(contender -> contender.permits() > permits);
-        int held = queue.holders().stream().mapToInt(Contender::permits).sum();
-        return overdrawn ? 0 : Math.max(0, permits - held);
+        long held = queue.holders().stream().mapToLong(Contender::permits).sum();
+        return (int) Math.max(0, permits - held);
     }
 
     @Override
     public void setPermits(int permits) throws InterruptedException {
         refuseNegative(permits);
-        context.awaitChange("setting the permits of " + this, READ_FIRST, () -> changing(OptionalInt.empty(), permits));
+        context.awaitChange("setting the permits of " + this, READ_FIRST, () -> setting(permits));
     }
 
     @Override
     public CompletableFuture<Void> setPermitsAsync(int permits) {
         refuseNegative(permits);
-        return context.completionOf(changing(OptionalInt.empty(), permits));
+        return context.completionOf(setting(permits));
     }
 
-    @Override
-    public boolean compareAndSetPermits(int expected, int permits) throws InterruptedException {
-        refuseNegative(permits);
-        return context.awaitChange(
-                "setting the permits of " + this, READ_FIRST, () -> changing(OptionalInt.of(expected), permits));
-    }
-
-    @Override
-    public CompletableFuture<Boolean> compareAndSetPermitsAsync(int expected, int permits) {
-        refuseNegative(permits);
-        return context.onCallbackExecutor(changing(OptionalInt.of(expected), permits));
-    }
-
-    private CompletableFuture<Boolean> changing(OptionalInt expected, int permits) {
-        return Update.run(
-                context,
-                permitsKey,
-                found -> expected.isPresent() && expected.getAsInt() != permits(found)
-                        ? Update.keep(false)
-                        : Update.put(SemaphoreRule.setting(permits), true).recordedAs(action(found, permits)));
-    }
-
-    private AuditedAction action(Optional<Entry> found, int permits) {
-        OptionalInt before = found.map(SemaphoreRule::storedPermits).orElse(OptionalInt.empty());
-        return context.auditLog()
-                .routineAction("semaphore set", name() + ": " + permits + " permits")
-                .replacing(before.isPresent() ? before.getAsInt() + " permits" : "");
-    }
-
-    static void refuseNegative(int permits) {
+    private static void refuseNegative(int permits) {
         if (permits < 0) {
             throw new IllegalArgumentException("the permits must not be negative, but are " + permits);
         }
+    }
+
+    private CompletableFuture<Boolean> setting(int permits) {
+        CompletableFuture<QueueView> listed = context.call(this::list);
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        listed.thenCompose(queue -> {
+                    CompletableFuture<Boolean> stored = storing(permits, queue);
+                    result.whenComplete((done, failure) -> stored.cancel(false));
+                    return stored;
+                })
+                .thenAccept(result::complete)
+                .exceptionally(failure -> {
+                    result.completeExceptionally(Failures.cause(failure));
+                    return null;
+                });
+        result.whenComplete((done, failure) -> listed.cancel(false));
+        return result;
+    }
+
+    private CompletableFuture<Boolean> storing(int permits, QueueView queue) {
+        long lastHolder =
+                queue.holders().stream().mapToLong(Contender::token).max().orElse(0);
+        return Update.run(
+                context,
+                permitsKey,
+                found -> Update.put(new PermitsOverride(permits, lastHolder).toBytes(), true)
+                        .recordedAs(action("semaphore set", name() + ": " + permits + " permits", found)));
+    }
+
+    @Override
+    public boolean clearOverride() throws InterruptedException {
+        return context.awaitChange("clearing the override of " + this, "it is safe to clear it again", this::clearing);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> clearOverrideAsync() {
+        return context.onCallbackExecutor(clearing());
+    }
+
+    private CompletableFuture<Boolean> clearing() {
+        return Update.run(
+                context,
+                permitsKey,
+                found -> Update.delete(found.isPresent()).recordedAs(action("semaphore clear", name(), found)));
+    }
+
+    private AuditedAction action(String action, String target, Optional<Entry> before) {
+        return context.auditLog()
+                .routineAction(action, target)
+                .replacing(before.map(entry -> PermitsOverride.of(entry).permits() + " permits")
+                        .orElse(""));
     }
 }

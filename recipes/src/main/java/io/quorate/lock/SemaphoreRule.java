@@ -1,85 +1,106 @@
 package io.quorate.lock;
 
-import io.quorate.Bytes;
 import io.quorate.Entry;
-import io.quorate.TooLargeException;
 import io.quorate.lease.Contender;
 import io.quorate.lease.GrantRule;
 import io.quorate.spi.QueueEntry;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
- * The grant rule of a semaphore. Each acquisition has a ticket (an entry) in the semaphore's queue, and its
- * <i>weight</i> is the number of permits that it takes. A ticket is granted if its weight and that of all tickets ahead
- * fit into the permits, which are stored in a separate entry, the queue's <i>setting</i>.
+ * The grant rule of a semaphore. Each acquisition has a ticket (an entry) in the semaphore's queue. Its label states
+ * its <i>weight</i>, which is the number of permits that it takes, and the permits in the code of its client. So each
+ * client can evaluate each ticket without reading it. The queue's <i>setting</i>, a {@link PermitsOverride}, replaces
+ * the permits of all tickets.
+ *
+ * <p>A ticket <i>fits</i> if its weight and that of all tickets ahead do not exceed its permits. It is granted if it
+ * fits, and all tickets ahead fit. The newest holder has counted all other holders, so together they never exceed the
+ * largest of their numbers. The second condition keeps the order of the queue if the numbers differ, which a
+ * {@link GrantRule} must do for the tickets of one session.
  *
  * <p>A ticket waits for the nearest tickets ahead that alone leave no room for it. Holders leave roughly in the order
- * in which they came, so these are the last to leave. The weight of a ticket is in its label, so that counting does not
- * require their values.
- *
- * @param what the semaphore in words, for messages
+ * in which they came, so these are the last to leave.
  */
-record SemaphoreRule(String what) implements GrantRule {
+final class SemaphoreRule implements GrantRule {
 
-    private static final String PREFIX = "p";
+    /** In this radix, two numbers of any size fit into the 16 characters of a label, and no digit is an x. */
+    private static final int RADIX = 32;
 
-    static String label(int weight) {
-        return PREFIX + weight;
-    }
+    /** The content of a label. */
+    private record Claim(int weight, int permits) {
 
-    /**
-     * Returns the weight that a label states. A label of any other form is that of a newer release: it counts as more
-     * than any semaphore has, so that no client enters beside it.
-     */
-    static int weight(String label) {
-        try {
-            int weight = label.startsWith(PREFIX) ? Integer.parseInt(label.substring(PREFIX.length())) : 0;
-            return label(weight).equals(label) && weight > 0 ? weight : Integer.MAX_VALUE;
-        } catch (NumberFormatException e) {
-            return Integer.MAX_VALUE;
+        /** Stands for the label of a newer release. It never fits, so no client enters behind it. */
+        static final Claim UNKNOWN = new Claim(Integer.MAX_VALUE, 0);
+
+        static Claim of(String label) {
+            int x = label.indexOf('x');
+            if (x < 1) {
+                return UNKNOWN;
+            }
+            try {
+                int weight = Integer.parseInt(label, 1, x, RADIX);
+                int permits = Integer.parseInt(label, x + 1, label.length(), RADIX);
+                return weight > 0 && label(weight, permits).equals(label) ? new Claim(weight, permits) : UNKNOWN;
+            } catch (NumberFormatException e) {
+                return UNKNOWN;
+            }
         }
     }
 
-    static Bytes setting(int permits) {
-        return Bytes.utf8(Integer.toString(permits));
-    }
-
-    /** Reads the number of permits; empty if what is stored is not one, as after an operator's mistake. */
-    static OptionalInt storedPermits(Entry setting) {
-        try {
-            return OptionalInt.of(
-                    Integer.parseInt(setting.optionalValue().map(Bytes::utf8).orElse("")));
-        } catch (NumberFormatException e) {
-            return OptionalInt.empty();
-        }
+    static String label(int weight, int permits) {
+        return "p" + Integer.toString(weight, RADIX) + "x" + Integer.toString(permits, RADIX);
     }
 
     @Override
     public Decision evaluate(QueueState queue) {
-        Optional<Entry> setting = queue.setting();
-        if (setting.isEmpty() || storedPermits(setting.get()).isEmpty()) {
-            // The permits are not known yet, or malformed. No blockers means that the ticket waits for the setting.
-            return Decision.blockedBy(List.of());
+        Optional<Integer> override =
+                queue.setting().map(entry -> PermitsOverride.of(entry).permits());
+        List<QueueEntry> ahead = queue.ahead();
+        Claim own = Claim.of(queue.label());
+        int first = firstBlocker(ahead, own.weight(), override.orElse(own.permits()));
+        if (first >= 0) {
+            return Decision.blockedBy(ahead.subList(first, ahead.size()));
         }
-        int permits = storedPermits(setting.get()).getAsInt();
-        int weight = weight(queue.label());
-        if (weight > permits) {
-            return Decision.refused(new TooLargeException("permits of " + what, permits, weight));
-        }
-        List<QueueEntry> blockers = new ArrayList<>();
-        long taken = 0;
-        for (int i = queue.ahead().size() - 1; i >= 0; i--) {
-            QueueEntry entry = queue.ahead().get(i);
-            blockers.add(entry);
-            taken += weight(entry.label());
-            if (taken + weight > permits) {
-                return Decision.blockedBy(blockers);
+        long before = 0;
+        for (int i = 0; i < ahead.size(); i++) {
+            Claim other = Claim.of(ahead.get(i).label());
+            int permits = override.orElse(other.permits());
+            if (before + other.weight() > permits) {
+                // This ticket has fewer permits in its code. It must fit or leave first.
+                return Decision.blockedBy(
+                        ahead.subList(firstBlocker(ahead.subList(0, i), other.weight(), permits), i + 1));
             }
+            before += other.weight();
         }
         return Decision.granted();
+    }
+
+    /**
+     * Returns the index from which the tickets ahead alone leave no room for a weight, or -1 if it fits. For a weight
+     * above the permits, that is the end of the list: it waits for the override to change.
+     */
+    private static int firstBlocker(List<QueueEntry> ahead, int weight, int permits) {
+        long taken = 0;
+        for (int i = ahead.size(); ; i--) {
+            if (taken + weight > permits) {
+                return i;
+            }
+            if (i == 0) {
+                return -1;
+            }
+            taken += weight(ahead.get(i - 1).label());
+        }
+    }
+
+    private static int weight(String label) {
+        return Claim.of(label).weight();
+    }
+
+    @Override
+    public boolean heldBefore(Entry ticket, Entry setting) {
+        // The second condition excludes the tickets after a restore, whatever their tokens are.
+        return ticket.createRevision() <= PermitsOverride.of(setting).lastHolder()
+                && ticket.createRevision() < setting.modRevision();
     }
 
     @Override

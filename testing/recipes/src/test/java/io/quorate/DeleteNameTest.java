@@ -41,25 +41,25 @@ final class DeleteNameTest extends ModelClients {
     @Test
     void semaphoreKeepsItsPermitsWhileItHasAHolder() {
         Quorate client = open("client");
-        await(client.semaphore(NAME).setPermitsAsync(3));
-        LockLease lease = await(client.semaphore(NAME).acquireAsync());
+        await(client.semaphore(NAME, 1).setPermitsAsync(3));
+        LockLease lease = await(client.semaphore(NAME, 1).acquireAsync());
 
         assertRefused(client, Kind.SEMAPHORE, "in use");
-        assertThat(await(client.semaphore(NAME).permitsAsync())).isEqualTo(3);
+        assertThat(await(client.semaphore(NAME, 1).permitsAsync())).isEqualTo(3);
 
         await(lease.closeAsync());
         Admin admin = client.admin().asOperator("ann", "retired");
         assertThat(await(admin.deleteAsync(Kind.SEMAPHORE, NAME))).isTrue();
         assertThat(await(admin.deleteAsync(Kind.SEMAPHORE, NAME))).isFalse();
         assertThat(await(admin.auditLogAsync())).hasSize(1);
-        assertThat(await(client.semaphore(NAME).permitsAsync())).isOne();
-        await(client.semaphore(NAME).acquireAsync());
+        assertThat(await(client.semaphore(NAME, 1).permitsAsync())).isOne();
+        await(client.semaphore(NAME, 1).acquireAsync());
     }
 
     @Test
     void anyTextNamesASemaphore() {
         Quorate client = open("client");
-        await(client.semaphore("a//b").setPermitsAsync(3));
+        await(client.semaphore("a//b", 1).setPermitsAsync(3));
 
         assertThat(await(client.admin().deleteAsync(Kind.SEMAPHORE, "a//b"))).isTrue();
     }
@@ -98,16 +98,16 @@ final class DeleteNameTest extends ModelClients {
         await(holder.commitAsync(Commit.builder()
                 .create(DistributedSemaphore.ROOT.child(NAME), null)
                 .build()));
-        await(holder.semaphore(NAME).setPermitsAsync(3));
+        await(holder.semaphore(NAME, 1).setPermitsAsync(3));
 
-        assertRefused(overtakenBy(holder.semaphore(NAME)::acquireAsync), Kind.SEMAPHORE, "in use");
+        assertRefused(overtakenBy(holder.semaphore(NAME, 1)::acquireAsync), Kind.SEMAPHORE, "in use");
 
-        assertThat(await(holder.semaphore(NAME).permitsAsync())).isEqualTo(3);
+        assertThat(await(holder.semaphore(NAME, 1).permitsAsync())).isEqualTo(3);
     }
 
     @Test
     void holderThatCreatesTheQueueKeepsThePermits() {
-        DistributedSemaphore semaphore = open("holder").semaphore(NAME);
+        DistributedSemaphore semaphore = open("holder").semaphore(NAME, 1);
         await(semaphore.setPermitsAsync(3));
 
         assertRefused(overtakenBy(semaphore::acquireAsync), Kind.SEMAPHORE, "in use");

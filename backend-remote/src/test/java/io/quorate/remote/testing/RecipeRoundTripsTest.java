@@ -59,8 +59,7 @@ class RecipeRoundTripsTest {
         Counts writing = proxy.measure(
                 () -> leases.add(client.readWriteLock("w").writeLock().acquire()));
 
-        DistributedSemaphore ten =
-                DistributedSemaphore.builder("s").initialPermits(10).build(client);
+        DistributedSemaphore ten = DistributedSemaphore.builder("s", 10).build(client);
         ten.acquire().closeAsync().get(10, TimeUnit.SECONDS);
         Counts permits = proxy.measure(() -> leases.add(ten.withPermits(5).acquire()));
 
@@ -116,8 +115,7 @@ class RecipeRoundTripsTest {
             return switch (this) {
                 case LOCK -> client.lock("l");
                 case WRITE_LOCK -> client.readWriteLock("l").writeLock();
-                case SEMAPHORE ->
-                    DistributedSemaphore.builder("l").initialPermits(1).build(client);
+                case SEMAPHORE -> DistributedSemaphore.builder("l", 1).build(client);
             };
         }
     }

@@ -111,7 +111,7 @@ public abstract class GrowthContract extends RecipeContract {
     @Test
     void waitersOfOneClientOnOneSemaphore() {
         Quorate client = open("client");
-        assertCostDoesNotGrow(waiters -> contend(client.semaphore("orders"), waiters));
+        assertCostDoesNotGrow(waiters -> contend(client.semaphore("orders", 1), waiters));
     }
 
     @Test

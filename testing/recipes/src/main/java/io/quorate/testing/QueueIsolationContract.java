@@ -54,8 +54,7 @@ public abstract class QueueIsolationContract extends RecipeContract {
         SEMAPHORE {
             @Override
             CompletableFuture<Optional<LockLease>> take(Quorate client, String name) {
-                return DistributedSemaphore.builder(name)
-                        .initialPermits(5)
+                return DistributedSemaphore.builder(name, 5)
                         .build(client)
                         .withPermits(3)
                         .tryAcquireAsync();

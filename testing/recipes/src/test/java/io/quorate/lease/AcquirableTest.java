@@ -111,15 +111,15 @@ final class AcquirableTest extends ModelClients {
         Quorate client = open("a");
         Quorate tool = open("tool");
         Watcher<SortedMap<String, QueueView>> all = DistributedSemaphore.watchAll(tool);
-        DistributedSemaphore exports = client.semaphore("eu/exports");
-        LockLease imports = client.semaphore("imports").acquire();
+        DistributedSemaphore exports = client.semaphore("eu/exports", 1);
+        LockLease imports = client.semaphore("imports", 1).acquire();
         exports.acquire();
         CompletableFuture<LockLease> waiter = exports.acquireAsync();
         settle();
         assertThat(all.current())
                 .containsOnly(
                         entry("eu/exports", exports.view()),
-                        entry("imports", client.semaphore("imports").view()));
+                        entry("imports", client.semaphore("imports", 1).view()));
 
         exports.setPermits(2);
         await(waiter);

@@ -3,7 +3,6 @@ package io.quorate.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.AccessDeniedException;
-import io.quorate.CommitResult;
 import io.quorate.SessionExpiredException;
 import io.quorate.client.ScriptedSession;
 import io.quorate.spi.SessionState;
@@ -497,22 +496,16 @@ final class LocalQueueTest extends ScriptedQueues {
     }
 
     @Test
-    void refusedSettingIsCreatedLater() {
+    void ticketIsNotGrantedBeforeTheSettingIsKnown() {
         live.watchSetting(QUEUE, SETTING);
         Recorder own = join(QUEUE, BY_SETTING);
-        session.noTerms(SETTING.key());
         session.ticket(0, QUEUE, 0);
+        assertThat(own.events).isEmpty();
 
-        session.commits.get(0).completeExceptionally(refused);
-        assertThat(session.commits).as("not at once").hasSize(1);
-        session.runTimers();
-        assertThat(session.commits).hasSize(2);
-        session.termsAre(SETTING.key(), "1");
-        session.commits.get(1).complete(new CommitResult(1));
-        session.runTimers();
+        session.noTerms(SETTING);
 
-        assertThat(session.commits).hasSize(2);
         assertThat(own.events).containsExactly("granted");
+        assertThat(session.commits).isEmpty();
     }
 
     @Test
@@ -522,7 +515,7 @@ final class LocalQueueTest extends ScriptedQueues {
         Recorder second = join(QUEUE, BY_SETTING);
         session.ticket(0, QUEUE, 0);
 
-        session.watchEnds(SETTING.key(), new AccessDeniedException("the setting are not for you", null));
+        session.watchEnds(SETTING, new AccessDeniedException("the setting are not for you", null));
         session.ticket(1, QUEUE, 1, 0);
 
         assertThat(first.events).endsWith("failed");

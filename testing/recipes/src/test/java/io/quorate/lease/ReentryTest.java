@@ -125,7 +125,7 @@ final class ReentryTest extends ModelClients {
     void otherClientsSemaphoresAndAsynchronousWorkDoNotReenter() throws InterruptedException {
         Quorate client = open("a");
         DistributedLock ofOtherClient = open("b").lock(NAME);
-        Acquirable<?> semaphore = client.semaphore(NAME);
+        Acquirable<?> semaphore = client.semaphore(NAME, 1);
 
         semaphore.run(lease ->
                 assertThatThrownBy(() -> semaphore.run(SECOND, inner -> {})).hasMessageContaining("others hold it"));

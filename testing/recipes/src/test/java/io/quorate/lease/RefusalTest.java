@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.AccessDeniedException;
 import io.quorate.Key;
-import io.quorate.QuorateException;
-import io.quorate.TooLargeException;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedSemaphore;
@@ -26,7 +24,7 @@ final class RefusalTest extends ModelClients {
 
     @Test
     void refusedTicketFailsTheAcquisitionAndEndsItsWatches() {
-        DistributedSemaphore semaphore = openAltered().semaphore(NAME);
+        DistributedSemaphore semaphore = openAltered().semaphore(NAME, 1);
         refuse("enqueueAll");
         assertRefused(semaphore.acquireAsync());
         refuseAtOnce("enqueueAll");
@@ -105,20 +103,6 @@ final class RefusalTest extends ModelClients {
         refuse("commit");
 
         assertRefused(lock.requestRevocationAsync("maintenance"));
-    }
-
-    @Test
-    void settingThatMustNotBeCreatedFailsTheAcquisition() throws InterruptedException {
-        DistributedSemaphore semaphore = openAltered().semaphore(NAME);
-
-        for (QuorateException lasting :
-                List.of(new AccessDeniedException("denied", null), new TooLargeException("the entry", 1, 2))) {
-            altered.put("commit", call -> () -> CompletableFuture.failedFuture(lasting));
-            assertThatThrownBy(() -> semaphore.acquire(MINUTE)).isSameAs(lasting);
-        }
-
-        altered.clear();
-        assertThat(semaphore.acquire(MINUTE).isHeld()).isTrue();
     }
 
     @Test

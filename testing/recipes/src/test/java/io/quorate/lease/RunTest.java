@@ -53,7 +53,7 @@ final class RunTest extends ModelClients {
 
     private static Acquirable<?> lock(Quorate client, String kind) {
         return switch (kind) {
-            case "semaphore" -> client.semaphore(NAME);
+            case "semaphore" -> client.semaphore(NAME, 1);
             case "write" -> client.readWriteLock(NAME).writeLock();
             case "read" -> client.readWriteLock(NAME).readLock();
             case "multi" -> client.multiLock(List.of(NAME, "other"));

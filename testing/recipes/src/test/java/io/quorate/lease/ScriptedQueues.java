@@ -24,11 +24,11 @@ abstract class ScriptedQueues {
     static final GrantRule ALL = queue ->
             queue.ahead().isEmpty() ? GrantRule.Decision.granted() : GrantRule.Decision.blockedBy(queue.ahead());
 
-    /** Grants as soon as the setting is known. */
-    static final GrantRule BY_SETTING = queue ->
-            queue.setting().isPresent() ? GrantRule.Decision.granted() : GrantRule.Decision.blockedBy(List.of());
+    /** Grants unless the setting exists. */
+    static final GrantRule BY_SETTING =
+            queue -> queue.setting().isEmpty() ? GrantRule.Decision.granted() : GrantRule.Decision.blockedBy(List.of());
 
-    static final QueueSetting SETTING = new QueueSetting(Key.of("/permits/orders"), Bytes.utf8("1"));
+    static final Key SETTING = Key.of("/permits/orders");
 
     final QuorateException refused = new BackendUnavailableException(
             BackendUnavailableException.Reason.OVERLOADED, "too much is in flight", null);

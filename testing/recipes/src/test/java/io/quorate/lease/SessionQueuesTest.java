@@ -3,9 +3,6 @@ package io.quorate.lease;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.AccessDeniedException;
-import io.quorate.Bytes;
-import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.SessionExpiredException;
 import io.quorate.client.ScriptedSession;
@@ -101,11 +98,12 @@ final class SessionQueuesTest extends ScriptedQueues {
         GrantRule tooLarge =
                 queue -> queue.setting().isPresent() ? GrantRule.Decision.refused(refused) : ALL.evaluate(queue);
         live.watchSetting(QUEUE, SETTING);
+        session.noTerms(SETTING);
         Recorder first = waitsBehindAnother();
         Recorder before = join(QUEUE, tooLarge);
         session.ticket(1, QUEUE, 2, 0, 1);
 
-        session.termsAre(SETTING.key(), "1");
+        session.termsAre(SETTING, "1");
         Recorder after = join(QUEUE, tooLarge);
         session.ticket(2, QUEUE, 3, 0, 1, 2);
 
@@ -128,36 +126,23 @@ final class SessionQueuesTest extends ScriptedQueues {
         session.ticket(0, QUEUE, 1, 0);
         assertThat(own.events).isEmpty();
 
-        session.termsAre(SETTING.key(), "1");
+        session.termsAre(SETTING, "1");
 
         assertThat(own.events).containsExactly("waits");
     }
 
     @Test
-    void deletedSettingGrantsNothingAndIsCreatedAgain() {
+    void deletedSettingLetsTheWaiterIn() {
         live.watchSetting(QUEUE, SETTING);
-        session.termsAre(SETTING.key(), "5");
+        session.termsAre(SETTING, "0");
         Recorder own = join(QUEUE, BY_SETTING);
-
-        requireNonNull(session.watched.get(SETTING.key()))
-                .onBatch(new WatchBatch(9, false, false, List.of(new WatchBatch.Change.Removed(SETTING.key()))));
         session.ticket(0, QUEUE, 0);
+        assertThat(own.events).containsExactly("waits");
 
-        assertThat(own.events).isEmpty();
-        assertThat(session.committed)
-                .containsExactly(Commit.builder()
-                        .create(SETTING.key(), SETTING.initial())
-                        .build());
-    }
+        requireNonNull(session.watched.get(SETTING))
+                .onBatch(new WatchBatch(9, false, false, List.of(new WatchBatch.Change.Removed(SETTING))));
 
-    @Test
-    void settingThatMustNotBeCreatedIsNoLongerWatched() {
-        live.watchSetting(QUEUE, SETTING);
-        session.noTerms(SETTING.key());
-
-        session.commits.get(0).completeExceptionally(new AccessDeniedException("no right", null));
-
-        assertThat(session.watched).isEmpty();
+        assertThat(own.events).containsExactly("waits", "granted");
     }
 
     @Test
@@ -191,7 +176,7 @@ final class SessionQueuesTest extends ScriptedQueues {
         session.ticket(1, oldest, 1, 0);
         live.leave(left);
         for (int i = 0; i < 64; i++) {
-            live.watchSetting(Key.of("/locks/" + i), new QueueSetting(Key.of("/permits/" + i), Bytes.EMPTY));
+            live.watchSetting(Key.of("/locks/" + i), Key.of("/permits/" + i));
         }
 
         join(Key.of("/locks/newest"));

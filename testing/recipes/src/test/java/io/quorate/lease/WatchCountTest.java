@@ -16,15 +16,14 @@ final class WatchCountTest extends ModelClients {
 
     @Test
     void waiterBehindManyHoldersWatchesTheQueueOnlyWhileItWaits() throws InterruptedException {
-        DistributedSemaphore held =
-                DistributedSemaphore.builder("exports").initialPermits(20).build(open("a"));
+        DistributedSemaphore held = DistributedSemaphore.builder("exports", 20).build(open("a"));
         for (int i = 0; i < 20; i++) {
             held.acquire();
         }
         settle();
         int before = watches();
 
-        CompletableFuture<LockLease> waiter = open("b").semaphore("exports").acquireAsync();
+        CompletableFuture<LockLease> waiter = open("b").semaphore("exports", 20).acquireAsync();
         time().advance(Duration.ofSeconds(1));
         assertThat(watches() - before)
                 .as("the permits, its ticket and the queue")
@@ -38,16 +37,16 @@ final class WatchCountTest extends ModelClients {
     @Test
     void idleQueuesAreBoundedAndEndAfterAWhile() throws InterruptedException {
         Quorate client = open("a");
-        LockLease kept = client.semaphore("kept").acquire();
+        LockLease kept = client.semaphore("kept", 1).acquire();
         List<CompletableFuture<LockLease>> burst = IntStream.range(0, 100)
-                .mapToObj(i -> client.semaphore("burst-" + i).acquireAsync())
+                .mapToObj(i -> client.semaphore("burst-" + i, 1).acquireAsync())
                 .toList();
         burst.forEach(lease -> await(await(lease).closeAsync()));
         time().advance(MINUTE);
         assertThat(watches()).as("the ticket and the permits of the one in use").isEqualTo(2);
 
         for (int i = 0; i < 100; i++) {
-            await(client.semaphore("once-" + i).acquire().closeAsync());
+            await(client.semaphore("once-" + i, 1).acquire().closeAsync());
         }
 
         assertThat(watches()).isBetween(64, 72);

@@ -55,19 +55,6 @@ final class LockDeploymentTest extends RecipeContract {
     }
 
     @Test
-    void storedPermitsOutliveAReleaseUntilTheNextSetsThem() {
-        Quorate old = open("a");
-        await(semaphore(old, 1).acquireAsync());
-        await(old.closeAsync());
-
-        DistributedSemaphore next = semaphore(open("a"), 3);
-        assertThat(await(next.permitsAsync())).isEqualTo(1);
-        assertThat(await(next.compareAndSetPermitsAsync(1, 3))).isTrue();
-
-        assertThat(await(next.withPermits(3).tryAcquireAsync())).isPresent();
-    }
-
-    @Test
     void waiterThatMissesANumberOfPermitsUsesTheLastOne() {
         DistributedSemaphore operator = semaphore(open("operator"), 1);
         await(operator.acquireAsync());
@@ -96,7 +83,7 @@ final class LockDeploymentTest extends RecipeContract {
         };
     }
 
-    private static DistributedSemaphore semaphore(Quorate client, int initialPermits) {
-        return DistributedSemaphore.builder(NAME).initialPermits(initialPermits).build(client);
+    private static DistributedSemaphore semaphore(Quorate client, int permits) {
+        return client.semaphore(NAME, permits);
     }
 }

@@ -162,8 +162,7 @@ final class LockSimulation {
             }
             case SEMAPHORE -> {
                 int weight = 1 + random.nextInt(2);
-                DistributedSemaphore semaphore = DistributedSemaphore.builder(NAME)
-                        .initialPermits(PERMITS)
+                DistributedSemaphore semaphore = DistributedSemaphore.builder(NAME, PERMITS)
                         .suspensionPolicy(policy)
                         .build(client);
                 yield new User(semaphore.withPermits(weight), weight);

@@ -2,7 +2,6 @@ package io.quorate.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Bytes;
@@ -24,23 +23,21 @@ final class SemaphorePermitsTest extends ModelClients {
 
     @Test
     void blockingCallsReadAndChangeThePermits() throws InterruptedException {
-        DistributedSemaphore semaphore =
-                DistributedSemaphore.builder(NAME).initialPermits(3).build(open("a"));
+        DistributedSemaphore semaphore = DistributedSemaphore.builder(NAME, 3).build(open("a"));
         semaphore.withPermits(1).acquire();
         assertThat(semaphore.permits()).isEqualTo(3);
         assertThat(semaphore.availablePermits()).isEqualTo(2);
 
         semaphore.setPermits(5);
-        assertThat(semaphore.compareAndSetPermits(3, 7)).isFalse();
+        assertThat(semaphore.permitsOverride()).hasValue(5);
         assertThat(semaphore.availablePermits()).isEqualTo(4);
-        assertThat(semaphore.compareAndSetPermits(5, 0)).isTrue();
-        assertThat(semaphore.permits()).isZero();
+        assertThat(semaphore.clearOverride()).isTrue();
+        assertThat(semaphore.permits()).isEqualTo(3);
     }
 
     @Test
     void permitsThatAWaiterLacksStillCountAsAvailable() throws InterruptedException {
-        DistributedSemaphore semaphore =
-                DistributedSemaphore.builder(NAME).initialPermits(3).build(open("a"));
+        DistributedSemaphore semaphore = DistributedSemaphore.builder(NAME, 3).build(open("a"));
         semaphore.acquire();
         CompletableFuture<LockLease> all = semaphore.withPermits(3).acquireAsync();
         settle();
@@ -50,27 +47,36 @@ final class SemaphorePermitsTest extends ModelClients {
     }
 
     @Test
-    void negativePermitsAreRefusedInTheCall() {
-        DistributedSemaphore semaphore = open("a").semaphore(NAME);
+    void permitsOutOfRangeAreRefusedInTheCall() {
+        DistributedSemaphore semaphore = open("a").semaphore(NAME, 1);
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> DistributedSemaphore.builder(NAME).initialPermits(-1));
+                .isThrownBy(() -> DistributedSemaphore.builder(NAME, 0))
+                .withMessageContaining("setPermits(0)");
         assertThatIllegalArgumentException().isThrownBy(() -> semaphore.setPermits(-1));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> semaphore.setPermitsAsync(-1).join());
-        assertThatIllegalArgumentException().isThrownBy(() -> semaphore.compareAndSetPermits(1, -1));
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> semaphore.compareAndSetPermitsAsync(1, -1).join());
+    }
+
+    @Test
+    void largestNumbersFitIntoATicket() throws InterruptedException {
+        DistributedSemaphore semaphore = open("a").semaphore(NAME, Integer.MAX_VALUE);
+
+        semaphore.withPermits(Integer.MAX_VALUE - 1).acquire();
+
+        assertThat(semaphore.withPermits(2).tryAcquire()).isEmpty();
+        assertThat(semaphore.tryAcquire()).isPresent();
+        assertThat(semaphore.availablePermits()).isZero();
     }
 
     @Test
     void malformedPermitsBlockEveryClientUntilTheyAreSetAgain() throws InterruptedException {
         Quorate client = open("a");
-        DistributedSemaphore semaphore = client.semaphore(NAME);
+        DistributedSemaphore semaphore = client.semaphore(NAME, 1);
         await(Update.run(
                 client, DistributedSemaphore.PERMITS_ROOT.child(NAME), found -> Update.put(Bytes.utf8("many"), true)));
 
-        assertThatIllegalStateException().isThrownBy(semaphore::permits).withMessageContaining("set them again");
+        assertThat(semaphore.permitsOverride()).hasValue(0);
         assertThat(semaphore.tryAcquire()).isEmpty();
         assertThatThrownBy(() -> semaphore.acquire(MINUTE))
                 .isInstanceOf(TimeoutExceededException.class)
@@ -83,11 +89,10 @@ final class SemaphorePermitsTest extends ModelClients {
     @Test
     void ticketWithAnUnknownLabelTakesAllPermits() throws InterruptedException {
         Quorate client = open("a");
-        DistributedSemaphore semaphore =
-                DistributedSemaphore.builder(NAME).initialPermits(9).build(client);
+        DistributedSemaphore semaphore = DistributedSemaphore.builder(NAME, 9).build(client);
         WaitQueue newerRelease = WaitQueue.of(client, DistributedSemaphore.ROOT, NAME, GrantRule.FIRST_ONLY);
 
-        for (String label : List.of("p0", "p01", "p1x", "q1")) {
+        for (String label : List.of("p1", "p0x9", "p01x9", "p1x", "px9", "p1x9z", "q1x9")) {
             LockLease unknown = newerRelease.withLabel(label).acquire();
             assertThat(semaphore.tryAcquire()).as(label).isEmpty();
             await(unknown.closeAsync());

@@ -80,7 +80,7 @@ final class RefusedRequestsTest extends RecipeContract {
 
     @Test
     void refusedWaiterDoesNotHurtAHolderOfTheSameClient() {
-        DistributedSemaphore.Builder two = DistributedSemaphore.builder(NAME).initialPermits(2);
+        DistributedSemaphore.Builder two = DistributedSemaphore.builder(NAME, 2);
         LockLease ofOther = await(two.build(open("other")).acquireAsync());
         Limited limited = new Limited(Kind.WATCHES);
         DistributedSemaphore semaphore = two.build(limited.client);

@@ -16,6 +16,7 @@ import io.quorate.cli.recipes.BreakerCommand;
 import io.quorate.cli.recipes.EvictCommand;
 import io.quorate.cli.recipes.GroupsCommand;
 import io.quorate.cli.recipes.JobCommand;
+import io.quorate.cli.recipes.SemaphoreCommand;
 import io.quorate.cli.recipes.ServicesCommand;
 import io.quorate.cli.recipes.SessionCommand;
 import io.quorate.cli.recipes.ShardsCommand;
@@ -65,6 +66,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             WhoCommand.class,
             EvictCommand.class,
             JobCommand.class,
+            SemaphoreCommand.class,
             BreakerCommand.class,
             ShardsCommand.class,
             GroupsCommand.class,

@@ -99,6 +99,8 @@ final class AuditedEntrancesTest {
         command("job run", "report");
         command("breaker override", "bank", "forced-open", "--new");
         command("breaker clear", "bank");
+        command("semaphore override", "exports", 0, "--new");
+        command("semaphore clear", "exports");
         command("config publish", "limits", "cart=2");
         command("config apply", "limits", Files.writeString(directory.resolve("limits.properties"), "cart=3"));
         command("config rollback", "limits", 1);
@@ -145,6 +147,10 @@ final class AuditedEntrancesTest {
             for (String action : List.of("resume", "pause", "run", "open", "disable", "clear")) {
                 act(page, action, "report");
             }
+            shop.semaphore("exports", 4).setPermits(0);
+            assertThat(rows(page, "SEMAPHORE")).contains("exports", "\"override\":0");
+            act(page, "clear-permits", "exports");
+            assertThat(shop.semaphore("exports", 4).permitsOverride()).isEmpty();
             act(page, "publish", "limits", "base", 1, "set:cart", 2);
             act(page, "rollback", "limits", "revision", 1);
             act(page, "promote", "limits", "base", 3, "revision", canary());

@@ -47,8 +47,8 @@ final class HostileShop implements AutoCloseable {
         long token = client.lock(TEXT).acquire().token();
         client.lock(NAME).acquire();
         client.readWriteLock(TEXT).readLock().acquire();
-        client.semaphore(TEXT).setPermits(1);
-        client.semaphore(TEXT).acquire();
+        client.semaphore(TEXT, 1).setPermits(1);
+        client.semaphore(TEXT, 1).acquire();
         client.joinGroup(NAME, Bytes.utf8(TEXT));
         // The builder refuses such an owner, but another program can write it.
         Session session = client.context().session().join();

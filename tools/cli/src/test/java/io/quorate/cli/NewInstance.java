@@ -88,7 +88,7 @@ final class NewInstance {
         }
         assertThat(client.readWriteLock("stock").writeLock().tryAcquire()).isEmpty();
         client.readWriteLock("stock").readLock().acquire(LIMIT).close();
-        assertThat(client.semaphore("tills").availablePermits()).isEqualTo(1);
+        assertThat(client.semaphore("tills", 4).availablePermits()).isEqualTo(1);
     }
 
     static void checkService(ServiceSnapshot service) {
@@ -130,14 +130,14 @@ final class NewInstance {
     private void acquire() throws InterruptedException {
         long lastToken = client.atomicLong("last-token").get();
         assertThat(lastToken).isPositive();
-        assertThat(client.semaphore("tills").permits()).isEqualTo(3);
+        assertThat(client.semaphore("tills", 4).permits()).isEqualTo(3);
         LeaderLatch latch = client.leaderLatch("boss");
         latch.start();
         assertThat(List.<Lease>of(
                         latch.await(LIMIT),
                         client.multiLock(OldInstance.LOCKS).acquire(LIMIT),
                         client.readWriteLock("stock").writeLock().acquire(LIMIT),
-                        client.semaphore("tills").withPermits(3).acquire(LIMIT)))
+                        client.semaphore("tills", 4).withPermits(3).acquire(LIMIT)))
                 .allSatisfy(lease -> assertThat(lease.token()).isGreaterThan(lastToken));
     }
 

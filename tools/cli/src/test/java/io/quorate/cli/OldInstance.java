@@ -207,8 +207,8 @@ final class OldInstance implements AutoCloseable {
         client.lock(LOCKS.get(0)).requestRevocation("deployment");
         client.readWriteLock("stock").writeLock().acquire(LIMIT).downgrade();
         client.readWriteLock("stock").readLock().acquire(LIMIT);
-        client.semaphore("tills").setPermits(3);
-        client.semaphore("tills").withPermits(2).acquire(LIMIT);
+        client.semaphore("tills", 4).setPermits(3);
+        client.semaphore("tills", 4).withPermits(2).acquire(LIMIT);
 
         LeaderLatch latch = LeaderLatch.builder("boss").address("old.example:2").build(client);
         latch.start();

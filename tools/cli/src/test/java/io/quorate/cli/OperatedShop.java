@@ -42,6 +42,7 @@ final class OperatedShop implements AutoCloseable {
         paused.pause("repair");
         CircuitBreaker.overrideByName(
                 client, "payments", CircuitBreaker.ManualOverride.disabled("sale", Duration.ofHours(1)));
+        client.semaphore("exports", 4).setPermits(2);
         for (String name : List.of("limits", "prices")) {
             client.configPublisher(name).publish(ConfigUpdate.create().set("a", "1"));
             client.configPublisher(name).publish(ConfigUpdate.create().set("a", "2"));
@@ -95,6 +96,7 @@ final class OperatedShop implements AutoCloseable {
                         .flatMap(breaker -> breaker.override().stream())
                         .map(override -> override.mode() + override.reason())
                         .toList(),
+                client.semaphore("exports", 4).permitsOverride(),
                 List.copyOf(Queues.read(client.admin().watchConfigs()).keySet()),
                 client.configPublisher("limits").current().entries(),
                 client.configPublisher("prices").current().entries(),

@@ -87,7 +87,7 @@ final class QuorateCommandTest {
     void anyTextNamesALock() throws Exception {
         for (String name : List.of("a//b/", "-a//", "@pom.xml", "x".repeat(300))) {
             try (LockLease lease = client.lock(name).acquire();
-                    LockLease permit = client.semaphore(name).acquire()) {
+                    LockLease permit = client.semaphore(name, 1).acquire()) {
                 assertThat(runHere("lock", "--wait", "0", "--", name, "true")).isEqualTo(ExitStatus.NOT_ACQUIRED);
                 assertThat(runHere("who", "--", name)).isZero();
                 assertThat(runHere("who")).isZero();

@@ -70,6 +70,10 @@ final class RawCharactersTest {
             125 breaker override NAME forced-open --reason TEXT
             0 breaker override NAME forced-open --reason test --operator TEXT
             0 breaker clear NAME
+            0 semaphore list
+            0 semaphore override TEXT 2 --reason test
+            0 semaphore clear TEXT
+            0 semaphore clear NAME
             0 task list
             0 task show NAME
             0 task retry NAME TASK1

@@ -54,7 +54,7 @@ final class Shop {
         client.atomicLong("sold").addAndGet(42);
         client.atomicValue("motto", ValueCodec.text(), "").updateAndGet(old -> "cheap");
         DistributedCountDownLatch.of(client, "opening", 2).countDown("doors");
-        client.semaphore("tills").setPermits(3);
+        client.semaphore("tills", 1).setPermits(3);
         client.circuitBreaker("bank")
                 .override(CircuitBreaker.ManualOverride.forcedOpen("maintenance", Duration.ofHours(1)));
 
@@ -96,7 +96,7 @@ final class Shop {
         ServiceRegistration.builder("cart", new Endpoint("localhost", 1))
                 .drainTime(Duration.ZERO)
                 .start(client);
-        note.accept(client.semaphore("tills").acquire(LIMIT));
+        note.accept(client.semaphore("tills", 1).acquire(LIMIT));
         note.accept(client.readWriteLock("stock").readLock().acquire(LIMIT));
         DistributedBarrier.of(client, "shift", 1).enter(LIMIT).leave(LIMIT);
         served.await();
@@ -130,7 +130,7 @@ final class Shop {
         assertThat(client.atomicValue("motto", ValueCodec.text(), "").get()).isEqualTo("cheap");
         assertThat(DistributedCountDownLatch.of(client, "opening", 2).countedParts())
                 .containsExactly("doors");
-        assertThat(client.semaphore("tills").permits()).isEqualTo(3);
+        assertThat(client.semaphore("tills", 1).permits()).isEqualTo(3);
         await().atMost(LIMIT)
                 .until(() -> client.circuitBreaker("bank").view().override().isPresent());
 

@@ -85,6 +85,7 @@ final class Actions {
             case "open" -> override(admin, name, ManualOverride.forcedOpen(reason, OVERRIDE));
             case "disable" -> override(admin, name, ManualOverride.disabled(reason, OVERRIDE));
             case "clear" -> clear(admin, name);
+            case "clear-permits" -> clearPermits(admin, name);
             case "run" -> {
                 JobControl.of(admin, name).runNow();
                 yield "asked for a run of " + name;
@@ -129,10 +130,22 @@ final class Actions {
             case LOCK -> DistributedLock.builder(name).build(admin).requestRevocation(reason);
             case READ_WRITE_LOCK ->
                 DistributedReadWriteLock.builder(name).build(admin).requestRevocation(reason);
-            case SEMAPHORE -> DistributedSemaphore.builder(name).build(admin).requestRevocation(reason);
+            case SEMAPHORE -> semaphore(admin, name).requestRevocation(reason);
             default -> throw new IllegalArgumentException("the holder of this kind cannot be asked");
         };
         return "asked " + asked + " holders of " + name + " to let go";
+    }
+
+    /** Returns a semaphore for its holders and its override, which do not depend on the permits in the code. */
+    private static DistributedSemaphore semaphore(Admin admin, String name) {
+        return DistributedSemaphore.builder(name, 1).build(admin);
+    }
+
+    private static String clearPermits(Admin admin, String name) throws InterruptedException {
+        if (!semaphore(admin, name).clearOverride()) {
+            throw new IllegalArgumentException(name + " has no override");
+        }
+        return "ended the override of the permits of " + name;
     }
 
     private String evict(Admin admin, Kind kind, String name, long token) throws InterruptedException {

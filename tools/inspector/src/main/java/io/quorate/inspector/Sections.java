@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 
 /**
  * Defines the tables of the inspector's page, one {@link Section} for each kind. They keep no state, and read the
@@ -39,7 +40,9 @@ final class Sections {
     static Map<String, Section<?>> of(Quorate quorate, StateCache stateCache) {
         Map<String, Section<?>> sections = new LinkedHashMap<>();
         for (Kind kind : List.of(Kind.LOCK, Kind.READ_WRITE_LOCK, Kind.SEMAPHORE, Kind.LEADERSHIP)) {
-            sections.put(kind.name(), new Queues(stateCache.queues(kind)));
+            sections.put(
+                    kind.name(),
+                    kind == Kind.SEMAPHORE ? new Semaphores(stateCache) : new Queues(stateCache.queues(kind)));
         }
         sections.put(Kind.JOB.name(), new Jobs(stateCache));
         sections.put(Kind.TASK_QUEUE.name(), new Tasks(stateCache));
@@ -69,7 +72,7 @@ final class Sections {
         }
     }
 
-    /** Locks, semaphores and leaderships. */
+    /** Locks and leaderships. */
     private static final class Queues extends Watched<QueueView> {
 
         Queues(OnDemandWatch<QueueView> queues) {
@@ -92,6 +95,47 @@ final class Sections {
         void details(String name, QueueView queue, Map<String, Object> item) {
             item.put("holders", contenders(queue.holders()));
             item.put("waiters", contenders(queue.waiters()));
+        }
+    }
+
+    /** Semaphores that are in use or have an override. */
+    private static final class Semaphores extends Section<Semaphores.State> {
+
+        private final Queues queues;
+        private final OnDemandWatch<Integer> overrides;
+
+        record State(QueueView queue, Optional<Integer> override) {}
+
+        Semaphores(StateCache stateCache) {
+            super(stateCache.queues(Kind.SEMAPHORE), stateCache.permitOverrides);
+            this.queues = new Queues(stateCache.queues(Kind.SEMAPHORE));
+            this.overrides = stateCache.permitOverrides;
+        }
+
+        @Override
+        Map<String, State> all() {
+            Map<String, Integer> overridden = overrides.all();
+            Map<String, QueueView> views = new TreeMap<>(queues.all());
+            overridden.keySet().forEach(name -> views.putIfAbsent(name, new QueueView(List.of(), List.of())));
+            Map<String, State> all = new LinkedHashMap<>();
+            views.forEach((name, view) -> all.put(name, new State(view, Optional.ofNullable(overridden.get(name)))));
+            return all;
+        }
+
+        @Override
+        int urgency(State state) {
+            return queues.urgency(state.queue());
+        }
+
+        @Override
+        void row(State state, Map<String, Object> row) {
+            queues.row(state.queue(), row);
+            state.override().ifPresent(permits -> row.put("override", permits));
+        }
+
+        @Override
+        void details(String name, State state, Map<String, Object> item) {
+            queues.details(name, state.queue(), item);
         }
     }
 

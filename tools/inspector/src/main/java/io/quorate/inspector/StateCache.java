@@ -10,6 +10,7 @@ import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.job.JobSnapshot;
 import io.quorate.lease.QueueView;
+import io.quorate.lock.DistributedSemaphore;
 import io.quorate.queue.TaskQueueSnapshot;
 import io.quorate.shard.ShardMap;
 import io.quorate.spi.BackendView;
@@ -39,6 +40,7 @@ final class StateCache implements AutoCloseable {
     private static final Duration ROUND = Duration.ofSeconds(5);
 
     final OnDemandWatch<BreakerSnapshot> breakers;
+    final OnDemandWatch<Integer> permitOverrides;
     final OnDemandWatch<JobSnapshot> jobs;
     final OnDemandWatch<GroupSnapshot> groups;
     final OnDemandWatch<ServiceSnapshot> services;
@@ -71,6 +73,7 @@ final class StateCache implements AutoCloseable {
         QUEUES.forEach(kind ->
                 queues.put(kind, new OnDemandWatch<>(() -> quorate.admin().watchQueues(kind))));
         breakers = new OnDemandWatch<>(quorate.admin()::watchCircuitBreakers);
+        permitOverrides = new OnDemandWatch<>(() -> DistributedSemaphore.watchOverrides(quorate));
         jobs = new OnDemandWatch<>(quorate.admin()::watchJobs);
         groups = new OnDemandWatch<>(quorate.admin()::watchGroups);
         services = new OnDemandWatch<>(quorate.admin()::watchServices);
@@ -83,8 +86,8 @@ final class StateCache implements AutoCloseable {
         placeName = quorate.admin().placeName();
         sessions = new CachedQuery<>(quorate.admin()::sessionsAsync, Duration.ofSeconds(10));
         audit = new CachedQuery<>(quorate.admin()::auditLogAsync, Duration.ofSeconds(5));
-        watchers = new ArrayList<>(
-                List.of(breakers, jobs, groups, services, taskQueues, shards, configs, configInstances));
+        watchers = new ArrayList<>(List.of(
+                breakers, permitOverrides, jobs, groups, services, taskQueues, shards, configs, configInstances));
         watchers.addAll(queues.values());
         timer.scheduleWithFixedDelay(
                 () -> watchers.forEach(OnDemandWatch::closeIfUnused),

@@ -11,9 +11,10 @@ const problem = (row, well) =>
 function QueueRow({ row, spark }) {
   const { holder } = row;
   const more = row.holders - 1;
+  const overridden = row.override !== undefined;
   return html`
-    <td class="name">${row.name}</td>
-    <td>${holder ? html`${holder.owner}${more > 0 && soft(` and ${more} more`)}` : soft('changing hands')}</td>
+    <td class="name">${row.name}${overridden && html`<span class="soft small">overridden: ${plural(row.override, 'permit', 'permits')}</span>`}</td>
+    <td>${holder ? html`${holder.owner}${more > 0 && soft(` and ${more} more`)}` : soft(overridden ? 'none' : 'changing hands')}</td>
     <td class="number">${holder && html`<span title=${time(holder.since)}>${since(holder.since)} ago</span>`}</td>
     <td class="number optional soft">${holder && holder.token}</td>
     <td class="last">${spark}<span class="waiting">${row.waiting > 0 ? html`<${Badge} tone="busy">${plural(row.waiting, 'waits', 'wait')}<//>` : soft('–')}</span></td>`;
@@ -153,7 +154,10 @@ function Contenders({ all, first, ...rest }) {
 function QueueDetails({ section, item, act }) {
   const { name } = item;
   const ask = () => act({ action: 'ask', kind: section, name, title: 'Ask to let go', text: 'The holder receives your reason, and decides whether to release it.' });
+  const clear = () => act({ action: 'clear-permits', name, title: 'End the override', text: 'The number of permits in the code counts again.' });
   return html`
+    ${item.override !== undefined && html`<p>An override allows ${plural(item.override, 'permit', 'permits')}, whatever the code says.</p>
+      ${act && html`<p class="buttons"><button onClick=${clear}>End the override</button></p>`}`}
     <h3>${item.holders.length > 1 ? 'Holders' : 'Holder'}</h3>
     <${Contenders} all=${item.holders} first="●" section=${section} name=${name} act=${act} />
     ${act && section !== 'LEADERSHIP' && item.holders.length > 0 && html`<button onClick=${ask}>Ask to let go</button>`}

@@ -120,7 +120,7 @@ final class InspectorPageTest extends PageInBrowser {
                         .ownerName("app@checkout-service-7d9f8b6c5d-x2x4z.production:4711")
                         .open(ensemble.backend())) {
             shop.failDeliveries();
-            var exports = pod.semaphore("exports/3f2b8c1e9a7d4e6fb5c0a1d2e3f4a5b6c7d8e9f0");
+            var exports = pod.semaphore("exports/3f2b8c1e9a7d4e6fb5c0a1d2e3f4a5b6c7d8e9f0", 1);
             exports.setPermits(2);
             exports.acquire();
             ScheduledJob.builder(exports.name(), Schedule.every(Duration.ofDays(1)))

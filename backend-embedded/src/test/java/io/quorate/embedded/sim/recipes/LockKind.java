@@ -72,6 +72,9 @@ enum LockKind {
                     .mapToInt(LockKind::permits)
                     .max()
                     .orElse(0);
+            if (engine.committed(PERMITS, ticket.createRevision()) == null) {
+                most = Math.max(most, INITIAL_PERMITS);
+            }
             return ahead.stream().mapToInt(LockKind::weight).sum() + weight(ticket) <= most;
         }
     },
@@ -107,7 +110,7 @@ enum LockKind {
     /** The weight of a user that excludes all others. */
     static final int WHOLE = 1_000;
 
-    /** The initial number of permits. */
+    /** The number of permits in the code, which counts until the first override. */
     static final int INITIAL_PERMITS = 3;
 
     private static final Key PERMITS = Key.of("/semaphores/permits/s");
@@ -155,15 +158,13 @@ enum LockKind {
         return this == SEMAPHORE
                 ? engine.versionsSince(PERMITS, 0).stream()
                         .mapToInt(LockKind::permits)
-                        .max()
-                        .orElse(INITIAL_PERMITS)
+                        .reduce(INITIAL_PERMITS, Math::max)
                 : WHOLE;
     }
 
     /** Returns the semaphore for a client. */
     static DistributedSemaphore semaphore(RecipeClient client, SuspensionPolicy policy) {
-        return DistributedSemaphore.builder("s")
-                .initialPermits(INITIAL_PERMITS)
+        return DistributedSemaphore.builder("s", INITIAL_PERMITS)
                 .suspensionPolicy(policy)
                 .build(client.quorate());
     }
@@ -174,10 +175,12 @@ enum LockKind {
     }
 
     private static int permits(Entry terms) {
-        return Integer.parseInt(terms.optionalValue().map(Bytes::utf8).orElse("0"));
+        return Integer.parseInt(
+                terms.optionalValue().map(Bytes::utf8).orElse("0").split(" ", -1)[0]);
     }
 
     private static int weight(Entry ticket) {
-        return Integer.parseInt(QueueTruth.label(ticket).substring(1));
+        String label = QueueTruth.label(ticket);
+        return Integer.parseInt(label.substring(1, label.indexOf('x')));
     }
 }

@@ -111,7 +111,7 @@ public enum RecipeBug {
             "if (!entry.label().equals(READ) && !queue.sharing().contains(entry)) {",
             "if (i == 0 && !entry.label().equals(READ) && !queue.sharing().contains(entry)) {"),
     /** Each older ticket counts as one permit. */
-    WEIGHTS_ARE_IGNORED(Source.SEMAPHORE, "taken += weight(entry.label());", "taken++;"),
+    WEIGHTS_ARE_IGNORED(Source.SEMAPHORE, "taken += weight(ahead.get(i - 1).label());", "taken++;"),
     /** A semaphore grants one permit too many. */
     ONE_PERMIT_TOO_MANY(Source.SEMAPHORE, "if (taken + weight > permits) {", "if (taken + weight > permits + 1) {"),
     /** A client never notices a change of the number of permits. */

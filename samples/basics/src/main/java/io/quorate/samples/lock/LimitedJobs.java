@@ -10,8 +10,7 @@ public final class LimitedJobs {
     public static void main(String[] args) throws InterruptedException {
         String uri = args.length == 0 ? "embedded:" : args[0];
         try (Quorate quorate = Quorate.open(uri)) {
-            DistributedSemaphore capacity =
-                    DistributedSemaphore.builder("jobs").initialPermits(4).build(quorate);
+            DistributedSemaphore capacity = quorate.semaphore("jobs", 4);
             try (LockLease large = capacity.withPermits(3).acquire();
                     LockLease small = capacity.acquire()) {
                 System.out.println("Two jobs run: " + (large.isHeld() && small.isHeld()));

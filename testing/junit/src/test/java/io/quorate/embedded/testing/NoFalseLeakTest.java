@@ -64,8 +64,8 @@ class NoFalseLeakTest {
                         DistributedReadWriteLock.class,
                         client -> client.readWriteLock(NAME).writeLock()),
                 new Row(DistributedSemaphore.class, (ana, ben) -> {
-                    ana.semaphore(NAME).setPermits(1);
-                    contend(ana.semaphore(NAME), ben.semaphore(NAME));
+                    ana.semaphore(NAME, 1).setPermits(1);
+                    contend(ana.semaphore(NAME, 1), ben.semaphore(NAME, 1));
                 }),
                 new Row(CircuitBreaker.class, (ana, ben) -> {
                     ben.circuitBreaker(NAME).execute(() -> "one call");

@@ -26,13 +26,13 @@ final class UnconfirmedChangeTest {
     void unsentChangeOfPermitsIsWithdrawnAfterTheTimeout() throws InterruptedException {
         try (VirtualEnsemble ensemble = VirtualEnsemble.start(3)) {
             VirtualClient client = ensemble.client("client");
-            DistributedSemaphore semaphore = client.quorate().semaphore("permits");
+            DistributedSemaphore semaphore = client.quorate().semaphore("permits", 1);
             semaphore.setPermits(2);
 
             assertUnknownWhileCutOff(ensemble, client, () -> semaphore.setPermits(5));
             assertThat(semaphore.permits()).isEqualTo(2);
 
-            assertUnknownWhileCutOff(ensemble, client, () -> semaphore.compareAndSetPermits(2, 7));
+            assertUnknownWhileCutOff(ensemble, client, semaphore::clearOverride);
             assertThat(semaphore.permits()).isEqualTo(2);
         }
     }

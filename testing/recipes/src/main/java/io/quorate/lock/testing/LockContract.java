@@ -95,7 +95,7 @@ public abstract class LockContract extends LockFaultContract {
                 assertThat(await(b.lock(name).tryAcquireAsync())).as(name).isEmpty());
         assertThat(await(b.multiLock(List.of("b//", "a//b")).tryAcquireAsync())).isEmpty();
         assertThat(await(a.readWriteLock("a//b").writeLock().tryAcquireAsync())).isPresent();
-        assertThat(await(a.semaphore("a//b").tryAcquireAsync())).isPresent();
+        assertThat(await(a.semaphore("a//b", 1).tryAcquireAsync())).isPresent();
     }
 
     private static boolean isRefused(Quorate client, String name) {

@@ -129,17 +129,14 @@ public abstract class RevocationContract extends RecipeContract {
         for (Quorate client : List.of(a, b)) {
             await(client.readWriteLock(NAME).readLock().acquireAsync())
                     .onRevokeRequested(request -> events.add("reader"));
-            await(DistributedSemaphore.builder(NAME)
-                            .initialPermits(2)
-                            .build(client)
-                            .acquireAsync())
+            await(DistributedSemaphore.builder(NAME, 2).build(client).acquireAsync())
                     .onRevokeRequested(request -> events.add("permit"));
         }
         catchUp(a);
         catchUp(b);
 
         assertThat(await(a.readWriteLock(NAME).requestRevocationAsync("write"))).isEqualTo(2);
-        assertThat(await(b.semaphore(NAME).requestRevocationAsync("shrink"))).isEqualTo(2);
+        assertThat(await(b.semaphore(NAME, 1).requestRevocationAsync("shrink"))).isEqualTo(2);
 
         eventually(() -> events.size() == 4, "all are notified");
         assertThat(events).containsExactlyInAnyOrder("reader", "reader", "permit", "permit");

@@ -1,21 +1,27 @@
 package io.quorate.lock.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.TooLargeException;
+import io.quorate.TimeoutExceededException;
+import io.quorate.Watcher;
 import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
 import io.quorate.lock.DistributedSemaphore;
+import io.quorate.spi.Read;
 import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.OneThread;
 import io.quorate.testing.RecipeContract;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -83,7 +89,7 @@ public abstract class SemaphoreContract extends RecipeContract {
                     }
                     return client.context()
                             .session()
-                            .thenCompose(session -> session.get(DATA, io.quorate.spi.Read.LATEST))
+                            .thenCompose(session -> session.get(DATA, Read.LATEST))
                             .whenComplete((done, failure) -> {
                                 held.addAndGet(-weight);
                                 lease.close();
@@ -99,17 +105,186 @@ public abstract class SemaphoreContract extends RecipeContract {
     }
 
     @Test
-    void initialPermitsAreThoseOfTheFirstClient() {
-        Quorate a = open("a");
-        Quorate b = open("b");
-        await(take(a, 2, 1));
-        await(take(b, 100, 1));
-        CompletableFuture<LockLease> third = take(b, 100, 1);
-        awaitContenders(a, 3);
+    void newReleaseLowersThePermits() {
+        Quorate old = open("old");
+        await(take(old, 6, 1));
+        await(old.closeAsync());
 
-        assertThat(third).isNotDone();
-        assertThat(await(semaphore(b, 100).permitsAsync())).isEqualTo(2);
-        assertThat(available(b, 100)).isZero();
+        Quorate next = open("next");
+        List<CompletableFuture<LockLease>> jobs = takeEach(next, 2, 6);
+
+        LockLease first = await(jobs.get(0));
+        await(jobs.get(1));
+        assertWaiting(next, jobs.subList(2, 6));
+        await(first.closeAsync());
+        await(jobs.get(2));
+        assertWaiting(next, jobs.subList(3, 6));
+    }
+
+    @Test
+    void acquisitionStoresNoSetting() {
+        Quorate a = open("a");
+        await(take(a, 2, 1));
+        assertThat(await(semaphore(a, 2).tryAcquireAsync())).isPresent();
+
+        assertThat(await(session(a).snapshot(DistributedSemaphore.PERMITS_ROOT)).entries())
+                .isEmpty();
+        assertThat(await(semaphore(a, 2).permitsOverrideAsync())).isEmpty();
+        assertThat(await(semaphore(a, 7).permitsAsync())).isEqualTo(7);
+    }
+
+    @Test
+    void twoReleasesNeverExceedTheLargerNumber() {
+        AtomicInteger held = new AtomicInteger();
+        AtomicInteger most = new AtomicInteger();
+        List<Quorate> clients = List.of(open("a"), open("b"), open("c"));
+        List<CompletableFuture<?>> all = new ArrayList<>();
+        for (int i = 0; i < 36; i++) {
+            Quorate client = clients.get(i % 3);
+            int weight = 1 + i % 2;
+            all.add(take(client, i % 5 == 0 ? 2 : 4, weight).thenCompose(lease -> {
+                most.accumulateAndGet(held.addAndGet(weight), Math::max);
+                return client.context()
+                        .call(session -> session.get(DATA, Read.LATEST))
+                        .thenCompose(read -> {
+                            held.addAndGet(-weight);
+                            return lease.closeAsync();
+                        });
+            }));
+        }
+        all.forEach(this::await);
+
+        assertThat(most.get()).isBetween(2, 4);
+    }
+
+    @Test
+    void largerNumberDoesNotOvertakeASmallerOne() {
+        assertOrderIsKept(open("next"), open("old"));
+    }
+
+    @Test
+    void oneClientMayUseTwoNumbersForAName() {
+        Quorate client = open("a");
+        assertOrderIsKept(client, client);
+    }
+
+    private void assertOrderIsKept(Quorate withTwo, Quorate withSix) {
+        LockLease first = await(take(withSix, 6, 2));
+        await(take(withSix, 6, 1));
+        CompletableFuture<LockLease> small = take(withTwo, 2, 1);
+        awaitContenders(withTwo, 3);
+        CompletableFuture<LockLease> large = take(withSix, 6, 3);
+        awaitContenders(withSix, 4);
+        assertWaiting(withSix, List.of(small, large));
+        assertThat(await(semaphore(withSix, 6).tryAcquireAsync())).isEmpty();
+
+        await(first.closeAsync());
+
+        await(small);
+        await(large);
+        assertThat(view(withTwo).holders()).extracting(Contender::permits).containsExactly(1, 1, 3);
+        assertThat(available(withSix, 6)).isOne();
+        assertThat(available(withTwo, 2)).isZero();
+    }
+
+    @Test
+    void zeroPermitsPauseWaitersUntilRaisedOrCleared() {
+        Quorate a = open("a");
+        DistributedSemaphore operator = semaphore(open("operator"), 1);
+        LockLease holder = await(take(a, 3, 3));
+        List<CompletableFuture<LockLease>> waiting = new ArrayList<>(takeEach(a, 3, 2));
+
+        await(operator.setPermitsAsync(0));
+        awaitOverride(a, 0);
+        assertThat(holder.isHeld()).isTrue();
+        await(holder.closeAsync());
+        Quorate b = open("b");
+        waiting.add(take(b, 3, 1));
+        awaitContenders(b, 3);
+        assertWaiting(a, waiting);
+        assertThat(await(semaphore(b, 3).tryAcquireAsync())).isEmpty();
+
+        await(operator.setPermitsAsync(1));
+        await(waiting.get(0));
+        assertWaiting(a, waiting.subList(1, 3));
+
+        await(operator.clearOverrideAsync());
+        waiting.forEach(this::await);
+    }
+
+    @Test
+    void clientObeysEachPauseOfSeveral() {
+        Quorate a = open("a");
+        DistributedSemaphore operator = semaphore(open("operator"), 1);
+        for (int round = 0; round < 3; round++) {
+            await(operator.setPermitsAsync(0));
+            awaitOverride(a, 0);
+            CompletableFuture<LockLease> paused = take(a, 2, 1);
+            awaitContenders(a, 1);
+            assertWaiting(a, List.of(paused));
+
+            await(operator.clearOverrideAsync());
+            await(await(paused).closeAsync());
+        }
+    }
+
+    @Test
+    void timedWaitEndsWhileThePermitsAreZero() {
+        Quorate a = open("a");
+        await(semaphore(a, 2).setPermitsAsync(0));
+
+        // The client does not know the override at the first attempt, and knows it at the second.
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() ->
+                            await(semaphore(a, 2).runAsync(Duration.ofMillis(50), CompletableFuture::completedFuture)))
+                    .isInstanceOf(TimeoutExceededException.class)
+                    .hasMessageContaining("override");
+            awaitContenders(a, 0);
+        }
+    }
+
+    @Test
+    void overrideIsVisibleAndOutlastsReleasesUntilCleared() {
+        Quorate old = open("old");
+        await(semaphore(old, 6).setPermitsAsync(3));
+        await(old.closeAsync());
+        Quorate a = open("a");
+        DistributedSemaphore next = semaphore(a, 2);
+        Watcher<SortedMap<String, Integer>> overrides = DistributedSemaphore.watchOverrides(a);
+
+        assertThat(await(next.permitsOverrideAsync())).hasValue(3);
+        assertThat(await(next.permitsAsync())).isEqualTo(3);
+        eventually(() -> overrides.current().equals(Map.of(NAME, 3)), "the watcher shows the override");
+
+        assertThat(await(next.clearOverrideAsync())).isTrue();
+        assertThat(await(next.clearOverrideAsync())).isFalse();
+        assertThat(await(next.permitsOverrideAsync())).isEmpty();
+        assertThat(await(next.permitsAsync())).isEqualTo(2);
+        eventually(() -> overrides.current().isEmpty(), "the watcher shows no override");
+    }
+
+    @Test
+    void toolTellsHoldersFromWaitersDuringAPause() {
+        Quorate a = open("a");
+        List<CompletableFuture<LockLease>> jobs = takeEach(a, 2, 3);
+        LockLease first = await(jobs.get(0));
+        LockLease second = await(jobs.get(1));
+        Quorate tool = open("tool");
+        catchUp(tool);
+        Watcher<SortedMap<String, QueueView>> all = DistributedSemaphore.watchAll(tool);
+        assertThat(view(tool).holders()).extracting(Contender::token).containsExactly(first.token(), second.token());
+
+        await(semaphore(tool, 1).setPermitsAsync(1));
+        await(semaphore(tool, 1).setPermitsAsync(0));
+        assertThat(await(semaphore(tool, 1).requestRevocationAsync("drain"))).isEqualTo(2);
+        awaitOverride(a, 0);
+        await(first.closeAsync());
+        awaitContenders(tool, 2);
+
+        QueueView view = view(tool);
+        assertThat(view.holders()).extracting(Contender::token).containsExactly(second.token());
+        eventually(() -> view.equals(all.current().get(NAME)), "the watcher agrees");
+        assertWaiting(a, jobs.subList(2, 3));
     }
 
     @Test
@@ -124,8 +299,7 @@ public abstract class SemaphoreContract extends RecipeContract {
         await(semaphore(a, 1).setPermitsAsync(2));
         assertThat(await(second).isHeld()).isTrue();
         assertThat(third).isNotDone();
-        assertThat(await(semaphore(a, 1).compareAndSetPermitsAsync(1, 9))).isFalse();
-        assertThat(await(semaphore(a, 1).compareAndSetPermitsAsync(2, 3))).isTrue();
+        await(semaphore(a, 1).setPermitsAsync(3));
         assertThat(await(third).isHeld()).isTrue();
     }
 
@@ -149,33 +323,34 @@ public abstract class SemaphoreContract extends RecipeContract {
     }
 
     @Test
-    void moreThanThereAreIsRefusedAndLeavesNothing() {
-        Quorate a = open("a");
-        CompletableFuture<LockLease> asked = take(a, 2, 3);
+    void requestAboveTheNumberInTheCodeIsRefusedAtOnce() {
+        DistributedSemaphore semaphore = semaphore(open("a"), 2);
+        await(semaphore.setPermitsAsync(9));
 
-        assertThatThrownBy(() -> await(asked))
-                .isInstanceOf(TooLargeException.class)
-                .hasMessageContaining("permits")
-                .hasMessageContaining(NAME);
-        awaitContenders(a, 0);
-        assertThatThrownBy(() -> semaphore(a, 2).withPermits(0)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> semaphore(a, 2).setPermitsAsync(-1)).isInstanceOf(IllegalArgumentException.class);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> semaphore.withPermits(3))
+                .withMessageContainingAll(NAME, "has 2 permits");
+        assertThatIllegalArgumentException().isThrownBy(() -> semaphore.withPermits(0));
     }
 
     @Test
-    void waiterForMoreThanTheLoweredPermitsIsRefused() {
+    void requestAboveTheOverrideWaitsUntilItEndsOrLeaves() {
         Quorate a = open("a");
-        LockLease holder = await(take(a, 4, 1));
-        CompletableFuture<LockLease> large = take(open("b"), 4, 4);
-        awaitContenders(a, 2);
-        CompletableFuture<LockLease> small = take(open("c"), 4, 1);
-        awaitContenders(a, 3);
-
         await(semaphore(a, 4).setPermitsAsync(2));
+        CompletableFuture<LockLease> cancelled = take(open("b"), 4, 3);
+        awaitContenders(a, 1);
+        CompletableFuture<LockLease> small = take(a, 4, 1);
+        awaitContenders(a, 2);
+        CompletableFuture<LockLease> large = take(open("c"), 4, 3);
+        awaitContenders(a, 3);
+        assertWaiting(a, List.of(cancelled, small, large));
 
-        assertThatThrownBy(() -> await(large)).isInstanceOf(TooLargeException.class);
-        assertThat(await(small).isHeld()).isTrue();
-        assertThat(holder.isHeld()).isTrue();
+        cancelled.cancel(false);
+        await(small);
+        assertWaiting(a, List.of(large));
+
+        await(semaphore(a, 4).clearOverrideAsync());
+        assertThat(await(large).isHeld()).isTrue();
     }
 
     @Test
@@ -206,8 +381,6 @@ public abstract class SemaphoreContract extends RecipeContract {
         await(two.closeAsync());
         catchUp(b);
         assertThat(await(semaphore(b, 3).withPermits(2).tryAcquireAsync())).isPresent();
-        assertThatThrownBy(() -> await(semaphore(b, 3).withPermits(4).tryAcquireAsync()))
-                .isInstanceOf(TooLargeException.class);
     }
 
     @Test
@@ -273,17 +446,42 @@ public abstract class SemaphoreContract extends RecipeContract {
             return semaphore;
         });
 
-        assertThat(callbacks.call(() -> semaphore.compareAndSetPermits(3, 2))).isTrue();
-        assertThat(callbacks.call(semaphore::permits)).isEqualTo(2);
-        assertThat(callbacks.call(semaphore::availablePermits)).isEqualTo(2);
+        assertThat(callbacks.call(semaphore::permitsOverride)).hasValue(3);
+        assertThat(callbacks.call(semaphore::permits)).isEqualTo(3);
+        assertThat(callbacks.call(semaphore::availablePermits)).isEqualTo(3);
+        assertThat(callbacks.call(semaphore::clearOverride)).isTrue();
     }
 
     private static DistributedSemaphore semaphore(Quorate client, int permits) {
-        return DistributedSemaphore.builder(NAME).initialPermits(permits).build(client);
+        return client.semaphore(NAME, permits);
     }
 
     private static CompletableFuture<LockLease> take(Quorate client, int permits, int weight) {
         return semaphore(client, permits).withPermits(weight).acquireAsync();
+    }
+
+    /** Adds acquisitions of one permit to the queue, one after the other. */
+    private List<CompletableFuture<LockLease>> takeEach(Quorate client, int permits, int count) {
+        catchUp(client);
+        int before = view(client).all().size();
+        List<CompletableFuture<LockLease>> all = new ArrayList<>();
+        for (int i = 1; i <= count; i++) {
+            all.add(take(client, permits, 1));
+            awaitContenders(client, before + i);
+        }
+        return all;
+    }
+
+    /** The reply to a read comes after the notification of the client's waiters. */
+    private void awaitOverride(Quorate client, int permits) {
+        assertThat(await(semaphore(client, 1).permitsOverrideAsync())).hasValue(permits);
+    }
+
+    /** Checks that these acquisitions, and no others, wait. */
+    private void assertWaiting(Quorate client, List<CompletableFuture<LockLease>> waiting) {
+        catchUp(client);
+        assertThat(view(client).waiters()).hasSameSizeAs(waiting);
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
     }
 
     private int available(Quorate client, int permits) {
@@ -291,7 +489,7 @@ public abstract class SemaphoreContract extends RecipeContract {
     }
 
     private QueueView view(Quorate client) {
-        return await(client.semaphore(NAME).viewAsync());
+        return await(client.semaphore(NAME, 1).viewAsync());
     }
 
     private void awaitContenders(Quorate client, int count) {

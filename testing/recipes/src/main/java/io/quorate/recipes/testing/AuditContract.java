@@ -187,6 +187,7 @@ public abstract class AuditContract extends RecipeContract {
                         "config publish",
                         "job run",
                         "semaphore set",
+                        "semaphore clear",
                         "ask to release",
                         "latch reset",
                         "task put back",
@@ -199,7 +200,8 @@ public abstract class AuditContract extends RecipeContract {
                 .task(run -> {})
                 .build(client);
         await(job.runNowAsync());
-        await(client.semaphore("pool").setPermitsAsync(3));
+        await(client.semaphore("pool", 1).setPermitsAsync(3));
+        await(client.semaphore("pool", 1).clearOverrideAsync());
         holder(client, "orders");
         await(client.lock("orders").requestRevocationAsync("please"));
         DistributedCountDownLatch latch = DistributedCountDownLatch.of(client, "ready", 2);

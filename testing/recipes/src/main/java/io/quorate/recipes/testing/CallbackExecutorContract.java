@@ -67,7 +67,7 @@ public abstract class CallbackExecutorContract extends RecipeContract {
 
     private static final List<Recipe> RECIPES = List.of(
             new Recipe(client -> client.lock(NAME)),
-            new Recipe(client -> client.semaphore(NAME)),
+            new Recipe(client -> client.semaphore(NAME, 1)),
             new Recipe(client -> client.readWriteLock(NAME).writeLock()),
             new Recipe(
                     client -> client.readWriteLock(NAME).readLock(),

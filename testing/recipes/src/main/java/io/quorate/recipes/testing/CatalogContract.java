@@ -64,7 +64,7 @@ public abstract class CatalogContract extends RecipeContract {
         Quorate client = open("a");
         client.lock("shop/lock").acquireAsync();
         client.readWriteLock("shop/read_write_lock").readLock().acquireAsync();
-        client.semaphore("shop/semaphore").acquireAsync();
+        client.semaphore("shop/semaphore", 1).acquireAsync();
         client.leaderLatch("shop/leadership").start();
         client.joinGroup("shop/group", Bytes.EMPTY);
         ScheduledJob.builder("shop/job", Schedule.every(LONG))
@@ -113,8 +113,8 @@ public abstract class CatalogContract extends RecipeContract {
         CompletableFuture<LockLease> next = b.lock("shop/1").acquireAsync();
         await(a.readWriteLock("prices").readLock().acquireAsync());
         await(b.readWriteLock("prices").readLock().acquireAsync());
-        await(a.semaphore("printers").acquireAsync());
-        CompletableFuture<LockLease> second = b.semaphore("printers").acquireAsync();
+        await(a.semaphore("printers", 1).acquireAsync());
+        CompletableFuture<LockLease> second = b.semaphore("printers", 1).acquireAsync();
         a.leaderLatch("reports").start();
 
         eventually(() -> owners(locks, "shop/1").equals("[a][b]"), "a holds it, and b waits");
@@ -123,7 +123,7 @@ public abstract class CatalogContract extends RecipeContract {
         eventually(() -> owners(leaderships, "reports").equals("[a][]"), "a leads");
 
         lease.close();
-        await(b.semaphore("printers").setPermitsAsync(2));
+        await(b.semaphore("printers", 1).setPermitsAsync(2));
         eventually(() -> owners(locks, "shop/1").equals("[b][]"), "b holds it");
         eventually(() -> owners(semaphores, "printers").equals("[a, b][]"), "there are two permits");
         await(next).close();

@@ -28,7 +28,7 @@ public abstract class FinishedLeaseContract extends RecipeContract {
 
     private static final List<Function<Quorate, Acquirable<? extends LockLease>>> RECIPES = List.of(
             client -> client.lock(NAME),
-            client -> client.semaphore(NAME),
+            client -> client.semaphore(NAME, 1),
             client -> client.readWriteLock(NAME).readLock(),
             client -> client.readWriteLock(NAME).writeLock(),
             client -> client.multiLock(List.of("one", "two")));

@@ -11,7 +11,6 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.LockLease;
-import io.quorate.lock.DistributedSemaphore;
 import io.quorate.spi.Ticket;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
@@ -72,7 +71,7 @@ public abstract class FirstUseContract extends RecipeContract {
     void newLocksHaveOneHolderAtATime() {
         List<BiFunction<Quorate, String, Acquirable<? extends LockLease>>> recipes = List.of(
                 Quorate::lock,
-                Quorate::semaphore,
+                (client, name) -> client.semaphore(name, 1),
                 (client, name) -> client.readWriteLock(name).writeLock(),
                 (client, name) -> client.multiLock(List.of(name + "/one", name + "/two")));
         for (BiFunction<Quorate, String, Acquirable<? extends LockLease>> recipe : recipes) {
@@ -93,45 +92,11 @@ public abstract class FirstUseContract extends RecipeContract {
     @Test
     void permitsOfANewSemaphoreAreSetByEachClient() {
         inEachRound(round -> "set/" + round, name -> {
-            atOnce(client -> client.semaphore(name).setPermitsAsync(2 + all.indexOf(client)));
-            assertThat(new HashSet<>(atOnce(client -> client.semaphore(name).permitsAsync())))
+            atOnce(client -> client.semaphore(name, 1).setPermitsAsync(2 + all.indexOf(client)));
+            assertThat(new HashSet<>(atOnce(client -> client.semaphore(name, 1).permitsAsync())))
                     .singleElement()
                     .satisfies(permits -> assertThat(permits).isBetween(2, 1 + CLIENTS));
         });
-    }
-
-    @Test
-    void permitsOfANewSemaphoreAreComparedAndSetOnce() {
-        inEachRound(round -> "compare/" + round, name -> {
-            List<Boolean> done =
-                    atOnce(client -> client.semaphore(name).compareAndSetPermitsAsync(1, 2 + all.indexOf(client)));
-            assertThat(done).containsOnlyOnce(true);
-            assertThat(await(all.get(0).semaphore(name).permitsAsync())).isEqualTo(2 + done.indexOf(true));
-        });
-    }
-
-    @Test
-    void clientsAgreeOnThePermitsOfANewSemaphore() {
-        inEachRound(round -> "initial/" + round, name -> {
-            Function<Quorate, DistributedSemaphore> own = client -> DistributedSemaphore.builder(name)
-                    .initialPermits(1 + all.indexOf(client))
-                    .build(client);
-            List<CompletableFuture<LockLease>> waiting =
-                    all.stream().map(client -> own.apply(client).acquireAsync()).toList();
-            eventually(() -> waiting.stream().anyMatch(CompletableFuture::isDone), "a permit is granted");
-            List<Integer> permits = atOnce(client -> own.apply(client).permitsAsync());
-            assertThat(new HashSet<>(permits)).hasSize(1);
-            eventually(() -> count(waiting) == permits.get(0), "as many are granted as there are permits");
-            // Each one gives back as soon as it is served: the queue's order is not that of the clients.
-            waiting.stream()
-                    .map(one -> one.thenCompose(LockLease::closeAsync))
-                    .toList()
-                    .forEach(this::await);
-        });
-    }
-
-    private static long count(List<? extends CompletableFuture<?>> futures) {
-        return futures.stream().filter(CompletableFuture::isDone).count();
     }
 
     @Test

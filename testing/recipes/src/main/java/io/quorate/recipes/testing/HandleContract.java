@@ -318,7 +318,7 @@ public abstract class HandleContract extends RecipeContract {
 
         try {
             await(client.lock(NAME).acquireAsync()).close();
-            await(client.semaphore(NAME).acquireAsync()).close();
+            await(client.semaphore(NAME, 1).acquireAsync()).close();
             await(client.atomicLong(NAME).addAndGetAsync(1));
             await(client.idGenerator(NAME).nextAsync());
             await(TaskQueue.builder(NAME).build(client).putAsync(Bytes.EMPTY));

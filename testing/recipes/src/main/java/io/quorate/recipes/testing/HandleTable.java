@@ -101,7 +101,7 @@ final class HandleTable {
         return List.of(
                 lock("DistributedLock", DistributedLock.class, client -> client.lock(NAME))
                         .reads("asJavaLock"),
-                lock("DistributedSemaphore", DistributedSemaphore.class, client -> client.semaphore(NAME))
+                lock("DistributedSemaphore", DistributedSemaphore.class, client -> client.semaphore(NAME, 1))
                         .reads("withPermits"),
                 lock("multi-lock", Acquirable.class, client -> client.multiLock(List.of("a", "b"))),
                 lock(
@@ -250,7 +250,7 @@ final class HandleTable {
                 builder(DistributedLock.builder(NAME)),
                 builder(DistributedLock.multiBuilder(List.of(NAME))),
                 builder(DistributedReadWriteLock.builder(NAME)),
-                builder(DistributedSemaphore.builder(NAME)),
+                builder(DistributedSemaphore.builder(NAME, 1)),
                 builder(LeaderLatch.builder(NAME)),
                 builder(election()),
                 builder(job()),

@@ -83,10 +83,13 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
                         RecipeUse::writeLock,
                         (client, name) -> client.readWriteLock(name).readLock()),
                 waiting("writer", (client, name) -> client.readWriteLock(name).readLock(), RecipeUse::writeLock),
-                waiting("semaphore", Quorate::semaphore, Quorate::semaphore),
+                waiting(
+                        "semaphore",
+                        (client, name) -> client.semaphore(name, 1),
+                        (client, name) -> client.semaphore(name, 1)),
                 waiting("multi", RecipeUse::multiLock, RecipeUse::multiLock),
                 new RecipeUse("crowd", Promise.NONE, RecipeUse::takeAllPermits, (c, name) -> use(crowd(c, name))),
-                alone("new-semaphore", (client, name) -> use(client.semaphore(name))),
+                alone("new-semaphore", (client, name) -> use(client.semaphore(name, 1))),
                 alone("try", RecipeUse::tryLock),
                 alone("downgrade", RecipeUse::downgrade),
                 new RecipeUse("latch", Promise.NONE, RecipeUse::lead, RecipeUse::awaitLeadership),
@@ -159,7 +162,7 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
     }
 
     private static DistributedSemaphore crowd(Quorate client, String name) {
-        return DistributedSemaphore.builder(name).initialPermits(MANY).build(client);
+        return DistributedSemaphore.builder(name, MANY).build(client);
     }
 
     /** Takes so many permits that a waiter watches the whole queue. */

@@ -40,7 +40,7 @@ public abstract class RefusalContract extends RecipeContract {
             "lock", (client, name) -> client.lock(name).acquireAsync(),
             "reader", (client, name) -> client.readWriteLock(name).readLock().acquireAsync(),
             "writer", (client, name) -> RecipeUse.writeLock(client, name).acquireAsync(),
-            "semaphore", (client, name) -> client.semaphore(name).acquireAsync(),
+            "semaphore", (client, name) -> client.semaphore(name, 1).acquireAsync(),
             "multi", (client, name) -> RecipeUse.multiLock(client, name).acquireAsync(),
             "leader", RefusalContract::lead);
 

@@ -48,8 +48,6 @@ final class AbandonedCallsTest {
             "CircuitBreaker.clearOverride(ByName)?", "Delete /breakers/[a-z]+(/instances)?",
             // The marker has no effect without a canary, and its removal withdraws the canary.
             "ConfigPublisher.rollOut", ".* /config/orders/.(rollout|counts)-.*",
-            // The client stores the initial permits for all of its waiters. This grants nothing.
-            "DistributedSemaphore.(acquire|tryAcquire|run|call)", "Create /semaphores/permits/orders",
             // The client reserves a block for all of its callers, and keeps it for the next one.
             "IdGenerator.next", ".* /(ids|id-floors)/.*",
             // The client returns a task that no caller receives, and does not count that delivery.

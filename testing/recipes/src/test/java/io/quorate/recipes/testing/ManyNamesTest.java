@@ -64,7 +64,6 @@ final class ManyNamesTest extends ModelClients {
     /** Returns how many entries a name keeps, as the page on capacity lists them. Any other use must leave none. */
     private static int lastingEntries(RecipeUse use) {
         return switch (use.label()) {
-            case "semaphore", "new-semaphore", "crowd" -> 1; // the number of permits
             case "job" -> 1; // the history, so that no due time runs twice
             case "shards" -> 2; // the plan, with the reservations for instances that return
             case "service" -> 2; // the mark that tells a close from a crash
@@ -294,7 +293,6 @@ final class ManyNamesTest extends ModelClients {
     private static CompletableFuture<?> delete(RecipeUse use, Quorate client, String name) {
         Admin admin = client.admin();
         return switch (use.label()) {
-            case "semaphore", "new-semaphore", "crowd" -> admin.deleteAsync(Admin.Kind.SEMAPHORE, name);
             case "job" -> admin.deleteAsync(Admin.Kind.JOB, name);
             case "shards" -> admin.deleteAsync(Admin.Kind.SHARDS, name);
             case "service" -> admin.deleteAsync(Admin.Kind.SERVICE, name);

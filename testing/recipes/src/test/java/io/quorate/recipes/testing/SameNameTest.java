@@ -81,7 +81,7 @@ final class SameNameTest extends ModelClients {
                 () -> excludes(
                         client -> granted(RecipeUse.writeLock(client, NAME).acquireAsync()));
             case SEMAPHORE ->
-                () -> excludes(client -> granted(client.semaphore(NAME).acquireAsync()));
+                () -> excludes(client -> granted(client.semaphore(NAME, 1).acquireAsync()));
             case LEADERSHIP -> () -> excludes(SameNameTest::lead);
             case JOB -> () -> excludes(SameNameTest::leadJob);
             case SHARDS -> () -> excludes(SameNameTest::serveShard);

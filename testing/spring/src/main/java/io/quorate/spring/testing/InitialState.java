@@ -179,7 +179,7 @@ final class InitialState {
      * Makes one pass: deletes the data and the {@link #HELD} tickets that are new, children before their parents, and
      * writes captured values back. The application may write meanwhile, so the caller repeats the pass.
      *
-     * <p>Returns true if the pass needed no write, and deleted only permits of semaphores or entries without a value.
+     * <p>Returns true if the pass needed no write, and deleted only entries without a value.
      */
     private boolean restoreEntries(Map<Key, Entry> wanted) throws InterruptedException {
         NavigableMap<Key, Entry> now = read();
@@ -188,9 +188,7 @@ final class InitialState {
             boolean removable = entry.isSessionOwned() ? isBelow(entry, HELD) : isData(entry);
             if (removable && !wanted.containsKey(entry.key())) {
                 boolean deleted = commit(Commit.builder().delete(entry.key()));
-                // A semaphore in use writes its initial number of permits again.
-                changed |=
-                        deleted && entry.value() != null && !entry.key().startsWith(DistributedSemaphore.PERMITS_ROOT);
+                changed |= deleted && entry.value() != null;
             }
         }
         for (Entry entry : wanted.values()) {

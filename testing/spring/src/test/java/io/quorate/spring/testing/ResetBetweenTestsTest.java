@@ -69,7 +69,9 @@ final class ResetBetweenTestsTest {
         assertThat(quorate.lock("orders/42").tryAcquire()).isPresent();
         assertThat(quorate.lock("orders/43").tryAcquire(Duration.ofSeconds(60))).isPresent();
 
-        assertThat(quorate.semaphore("printers").acquire(Duration.ofSeconds(60)).isHeld())
+        assertThat(quorate.semaphore("printers", 1)
+                        .acquire(Duration.ofSeconds(60))
+                        .isHeld())
                 .isTrue();
         assertThat(quorate.atomicLong("visits").addAndGet(1)).isOne();
         assertThat(quorate.atomicLong("stock").addAndGet(-1)).isEqualTo(9);

@@ -50,7 +50,7 @@ public final class Queues {
         Map<Kind, QueueView> views = new EnumMap<>(Kind.class);
         views.put(Kind.LOCK, quorate.lock(name).view());
         views.put(Kind.READ_WRITE_LOCK, quorate.readWriteLock(name).view());
-        views.put(Kind.SEMAPHORE, quorate.semaphore(name).view());
+        views.put(Kind.SEMAPHORE, SemaphoreCommand.semaphore(quorate, name).view());
         try {
             views.put(Kind.LEADERSHIP, quorate.leaderLatch(name).view());
         } catch (InvalidKeyException e) {
