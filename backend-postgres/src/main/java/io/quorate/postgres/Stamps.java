@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
  * <p>A <i>stamp</i> is a rising number that the server gives to each renewal of a session. This class keeps some of
  * this session's stamps, with their arrival times on the client's monotonic clock. {@link SessionConnection} sends them
  * back with their ages. Another session whose last renewal has no larger stamp has been silent for at least that age,
- * so the server can expire it. Confined to the session's I/O thread.
+ * so the server can expire it. An age must never be too large, so it does not follow a jump of the client's wall clock,
+ * as {@link Ticker#nanos()} does. Confined to the session's I/O thread.
  */
 final class Stamps {
 
@@ -33,7 +34,7 @@ final class Stamps {
 
     /** Adds a stamp that has just arrived. Of those that are older than all timeouts, it keeps only the newest. */
     void add(long stamp, Duration longestTimeout) {
-        long now = ticker.nanos();
+        long now = ticker.awakeNanos();
         readings.add(0, new Reading(stamp, now));
         while (readings.size() > 1 && now - readings.get(readings.size() - 2).nanos() > longestTimeout.toNanos()) {
             readings.remove(readings.size() - 1);
@@ -49,7 +50,7 @@ final class Stamps {
     }
 
     long[] agesMillis() {
-        long now = ticker.nanos();
+        long now = ticker.awakeNanos();
         return readings.stream()
                 .mapToLong(each -> TimeUnit.NANOSECONDS.toMillis(now - each.nanos()))
                 .toArray();

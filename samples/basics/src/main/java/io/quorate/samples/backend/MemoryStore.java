@@ -59,7 +59,7 @@ public final class MemoryStore {
 
     /** The store has no thread, so the exchanges of the living sessions end the silent ones. */
     private void expireOverdueSessions() {
-        long now = ticker.nanos();
+        long now = ticker.awakeNanos();
         sessions.values().stream()
                 .filter(session -> now - session.renewedNanos > session.timeout.toNanos())
                 .toList()
@@ -84,7 +84,7 @@ public final class MemoryStore {
         /** The watched keys whose change the client has not confirmed, with the revision of that change. */
         private final Map<Key, Long> changed = new HashMap<>();
 
-        private long renewedNanos = ticker.nanos();
+        private long renewedNanos = ticker.awakeNanos();
         private long lastNumber;
         private List<Exchange.Result> lastResults = List.of();
 
@@ -119,7 +119,7 @@ public final class MemoryStore {
             if (!sessions.containsKey(id)) {
                 throw new SessionExpiredException(id);
             }
-            renewedNanos = ticker.nanos();
+            renewedNanos = ticker.awakeNanos();
             if (exchange.number() > lastNumber) {
                 lastNumber = exchange.number();
                 watched.addAll(exchange.watched());
