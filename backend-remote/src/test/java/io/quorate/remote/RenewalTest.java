@@ -15,12 +15,14 @@ import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticker;
 import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -73,6 +75,7 @@ class RenewalTest {
     private final AtomicLong jumps = new AtomicLong();
 
     private final List<ZooKeeperBackend> backends = new ArrayList<>();
+    private Map<String, String> properties;
     private String namespace;
     private ZooKeeperProxy proxy;
 
@@ -83,6 +86,7 @@ class RenewalTest {
         // The clock overflows during each proof.
         clock.set(Long.MAX_VALUE - PROOF / 2);
         jumps.set(0);
+        properties = Map.of();
         namespace = "/" + UUID.randomUUID();
         proxy = ZooKeeperProxy.start(servers.address(0));
     }
@@ -99,6 +103,7 @@ class RenewalTest {
                 .namespace(Key.of(namespace))
                 .maxSessionTimeout(TIMEOUT)
                 .deferSetup(deferSetup)
+                .clientProperties(properties)
                 .ticker(Ticker.virtual(() -> clock.addAndGet(jumps.getAndDecrement() > 0 ? INTERVAL : 0)))
                 .curator(PromptServerList::curator)
                 .build());
@@ -260,6 +265,41 @@ class RenewalTest {
 
         assertThat(requests).filteredOn(renewalOf(session)).hasSize(2);
         proxy.restore();
+    }
+
+    /** The leader of an ensemble may accept these writes, and expire the session before it hears of them. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ClientCnxnSocketNIO", "ClientCnxnSocketNetty"})
+    void writesAfterAPauseProveNothingUntilAPingHasPassed(String socket) {
+        properties = Map.of("zookeeper.clientCnxnSocket", "org.apache.zookeeper." + socket);
+        Session session = open();
+        long before = session.provenUntilNanos();
+
+        clock.addAndGet(TIMEOUT.toNanos());
+        await(session.get(KEY, Read.LATEST));
+        await(session.commit(Commit.builder().create(KEY, null).build()));
+        assertThat(session.provenUntilNanos()).isEqualTo(before);
+
+        clock.addAndGet(2 * INTERVAL);
+        await(session.get(KEY, Read.LATEST));
+        clock.addAndGet(STEP);
+        await(session.get(KEY, Read.LATEST));
+        assertThat(session.provenUntilNanos() - clock.get()).isEqualTo(PROOF);
+    }
+
+    @Test
+    void reconnectionProvesATimeoutFromTheWriteBeforeIt() {
+        Session session = open();
+        clock.addAndGet(INTERVAL);
+        await(session.get(KEY, Read.LATEST));
+        long last = clock.get();
+        proxy.cut();
+        eventually(() -> assertThat(session.state()).isEqualTo(SessionState.SUSPENDED));
+
+        clock.addAndGet(TIMEOUT.toNanos() / 2 + STEP);
+        proxy.restore();
+
+        eventually(() -> assertThat(session.provenUntilNanos() - last).isEqualTo(TIMEOUT.toNanos() / 2 + PROOF));
     }
 
     @Test

@@ -229,7 +229,7 @@ public class ZooKeeperFixture extends RealTimeFixture {
         }
     }
 
-    /** Half of the timeout: see {@code Renewal}. */
+    /** Half of the timeout: see {@code SessionProof}. */
     @Override
     public Duration longestProof() {
         return timeout.dividedBy(2).minus(proofMargin());

@@ -512,7 +512,10 @@ final class LocalQueue implements QueueTracker.Listener {
         return session.provenUntilNanos() - session.ticker().nanos() > 0;
     }
 
-    /** Renews the session's proven deadline by a linearizable read, which shows that the session lives. */
+    /**
+     * Renews the session's proven deadline by a linearizable read, which shows that the session lives. After a long
+     * pause, a backend may need several renewals over some time.
+     */
     private void confirm(Ticket ticket) {
         if (confirming) {
             return;
@@ -520,7 +523,7 @@ final class LocalQueue implements QueueTracker.Listener {
         confirming = true;
         session.get(ticket.key(), Read.LATEST).whenComplete((found, failure) -> {
             confirming = false;
-            if (failure == null) {
+            if (failure == null && isProven()) {
                 evaluate();
             } else {
                 Failures.retryLater(session, this::evaluate);

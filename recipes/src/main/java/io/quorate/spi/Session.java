@@ -67,7 +67,8 @@ public interface Session extends AutoCloseable {
      * 50 ms and 2 % of T, it is {@code tSend + T * (1 - 2 * rho) - epsilon}; a backend whose confirmations prove less
      * subtracts more and says so. Every commit, ticket and {@link Read#LATEST} read of the session that succeeds is
      * such a renewal; beyond that the backend renews by itself, often enough that a healthy session is always proven
-     * for at least a quarter of T.
+     * for at least a quarter of T. After a gap in the renewals or a slow start, a backend may need several of them,
+     * over about a third of T, before the instant moves again.
      *
      * <p>It only ever moves forward. In the past it proves nothing, in either direction.
      */

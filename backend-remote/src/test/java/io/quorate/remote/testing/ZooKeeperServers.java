@@ -299,6 +299,11 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
         return new TreeSet<>(sessions(leading()));
     }
 
+    /** Returns the sessions by the time at which the leader will expire them, in milliseconds of System.nanoTime(). */
+    public Map<Long, Set<Long>> expiryTimes() {
+        return leading().getSessionExpiryMap();
+    }
+
     /** The database's getSessions() would name only those that own ephemeral nodes. */
     private static Set<Long> sessions(ZooKeeperServer server) {
         return server.getZKDatabase().getSessionWithTimeOuts().keySet();
@@ -375,6 +380,11 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
         }
         leading().closeSession(sessionId);
         await().until(() -> running().noneMatch(server -> sessions(server).contains(sessionId)));
+    }
+
+    /** Sets the longest session timeout that the running servers grant from now on. */
+    public void grantAtMost(Duration timeout) {
+        running().forEach(server -> server.setMaxSessionTimeout(Math.toIntExact(timeout.toMillis())));
     }
 
     /** Deletes the container nodes that had children and have none, as the leader does by itself once a minute. */

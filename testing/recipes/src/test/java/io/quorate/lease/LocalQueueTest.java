@@ -444,6 +444,10 @@ final class LocalQueueTest extends ScriptedQueues {
 
         session.reads.get(0).complete(Optional.empty());
         assertThat(own.events).as("it came too late to prove anything").isEmpty();
+        assertThat(session.reads)
+                .as("not at once, because a proof may take time")
+                .hasSize(1);
+        session.runTimers();
         assertThat(session.reads).as("another read asks").hasSize(2);
 
         session.proven = true;

@@ -4,7 +4,6 @@ import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.BackendText;
-import io.quorate.spi.kit.Proofs;
 import io.quorate.spi.kit.SessionEventLoop;
 import java.time.Duration;
 import java.util.List;
@@ -18,24 +17,7 @@ import org.slf4j.Logger;
 
 /**
  * Writes to slot 0, an ephemeral node of the session, at regular intervals. These writes prove that the session is
- * alive, and make reads linearizable.
- *
- * <p><b>Proof.</b> Let T be the negotiated session timeout. If a quorum has confirmed a write that this session sent at
- * {@code tSend}, the leader accepted it after {@code tSend}, while it considered the session alive. The session may
- * nevertheless expire earlier than T after that, because the write does not renew the session at the leader. The
- * follower does: in each reply to the leader's pings, every half tick, it names the sessions that were active since the
- * last one. These replies and the forwarded write travel on one ordered connection. When the leader accepts the write,
- * it therefore knows of everything that the session did until half a tick before. The session is never idle for longer
- * than T/6, the interval of the renewals. Hence the leader's last renewal of the session is at most {@code T/6 +
- * tick/2} older than the write. With {@code tick <= T/2}, which ZooKeeper enforces unless its {@code minSessionTimeout}
- * is lower, that is 5T/12, and the session cannot expire before {@code tSend + 7T/12}.
- *
- * <p>The proven deadline is {@code tSend + T/2 - epsilon}, where epsilon is the larger of 50 ms and 2 % of T. The
- * remaining T/12 and epsilon allow for different clock rates and for a leader that pings late. A new leader gives every
- * session a full T. An isolated follower still answers the pings of its clients, so pings prove nothing.
- *
- * <p>This assumes the default ratio of tick and minimum timeout, a leader that pings its followers at most T/12 late,
- * and clock rates that differ by less than 1 %.
+ * alive, as {@link SessionProof} explains, and make reads linearizable.
  *
  * <p><b>Barriers.</b> A read that follows a write on the same connection is served after that write was applied. A
  * write, even one that fails, is applied only after a quorum has accepted it. The state that is read is therefore at
@@ -61,18 +43,14 @@ public final class Renewal {
     private final Dispatcher dispatcher;
     private final Requests requests;
     private final Ticker ticker;
-    private final long intervalNanos;
-    private final long provenNanos;
+    private final SessionProof proof;
 
     private @Nullable Subscription timer;
     private Runnable whenDue = () -> {};
     private int inFlight;
     private boolean defersNodes;
-    // When the newest confirmed write was sent. The next renewal is due one interval later.
-    private long lastProofSent;
     private long revision;
     private @Nullable Barrier newest;
-    private volatile long provenUntil;
     /** The number of writes so far, of which {@code newest} is the last on this connection. A mark is such a number. */
     private final AtomicLong sent = new AtomicLong();
 
@@ -104,7 +82,7 @@ public final class Renewal {
             IncarnationStripes stripes,
             long session,
             List<ACL> acl,
-            Duration timeout,
+            SessionProof proof,
             Ticker ticker,
             SessionEventLoop eventLoop,
             Dispatcher dispatcher,
@@ -117,16 +95,12 @@ public final class Renewal {
         this.eventLoop = eventLoop;
         this.dispatcher = dispatcher;
         this.requests = requests;
-        long nanos = timeout.toNanos();
-        this.intervalNanos = nanos / 6;
-        this.provenNanos = nanos / 2 - Proofs.marginNanos(timeout);
-        this.lastProofSent = ticker.nanos();
-        this.provenUntil = lastProofSent;
+        this.proof = proof;
     }
 
     /** Returns the instant until which the session is proven to be alive. Called by any thread. */
     public long provenUntil() {
-        return provenUntil;
+        return proof.until();
     }
 
     /**
@@ -143,12 +117,7 @@ public final class Renewal {
 
     /** Records a write of this session that a quorum has confirmed. */
     public void proven(long sentAt) {
-        if (sentAt + provenNanos - provenUntil > 0) {
-            provenUntil = sentAt + provenNanos;
-        }
-        if (sentAt - lastProofSent > 0) {
-            lastProofSent = sentAt;
-        }
+        proof.confirmed(sentAt);
         arm();
     }
 
@@ -188,7 +157,19 @@ public final class Renewal {
     public void disconnected() {
         newest = null;
         inFlight = 0;
+        proof.disconnected();
         stop();
+        timer = eventLoop.schedule(this::noteOutage, proof.interval());
+    }
+
+    /**
+     * Finds out how long the outage lasts at least, so that the first write after it gives a full proof. The time of
+     * the event that reports the new connection does not show that, because the process may pause before it.
+     */
+    private void noteOutage() {
+        long askedAt = ticker.nanos();
+        requests.whenConnectionFails(() -> proof.connectsAfter(askedAt));
+        timer = eventLoop.schedule(this::noteOutage, proof.interval());
     }
 
     /**
@@ -205,7 +186,7 @@ public final class Renewal {
             timer.close();
         }
         if (dispatcher.isConnected()) {
-            long due = Math.max(0, lastProofSent + intervalNanos - ticker.nanos());
+            long due = Math.max(0, proof.renewalDue() - ticker.nanos());
             timer = eventLoop.schedule(this::renew, Duration.ofNanos(due));
         }
     }
@@ -216,7 +197,7 @@ public final class Renewal {
         }
         if (dispatcher.isConnected()) {
             whenDue.run();
-            timer = eventLoop.schedule(this::renew, Duration.ofNanos(intervalNanos));
+            timer = eventLoop.schedule(this::renew, proof.interval());
         }
     }
 

@@ -112,6 +112,19 @@ public final class Requests {
         zooKeeper.exists("/", false, callbacks.reply(handler), null);
     }
 
+    /**
+     * Sends a small read, and runs the action if it fails with its connection or with an attempt to connect. Each reply
+     * after the action comes over a connection that began after this call.
+     */
+    void whenConnectionFails(Runnable action) {
+        Consumer<Reply> handler = answer -> {
+            if (answer.code() == Code.CONNECTIONLOSS) {
+                action.run();
+            }
+        };
+        zooKeeper.exists("/", false, callbacks.reply(handler), null);
+    }
+
     /** Returns the error for a transaction that was refused with {@link RequestLimit#TOO_LARGE}. */
     public TooLargeException tooLarge(List<Op> ops) {
         int bytes = RequestLimit.size(ops);

@@ -20,6 +20,7 @@ import io.quorate.remote.internal.request.Renewal;
 import io.quorate.remote.internal.request.Requests;
 import io.quorate.remote.internal.request.ServerWatches;
 import io.quorate.remote.internal.request.SessionContext;
+import io.quorate.remote.internal.request.SessionProof;
 import io.quorate.remote.internal.request.SlotPool;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
@@ -74,6 +75,8 @@ public final class SessionConnector {
     private @Nullable Preparation preparation;
     private volatile @Nullable ZooKeeperSession session;
     private boolean failed;
+    /** An instant before the connection began. */
+    private long connectingAt;
     /** Whether an optional SASL login has failed, which may explain a later denial of access. */
     private boolean lacksLogin;
 
@@ -113,6 +116,7 @@ public final class SessionConnector {
             timer = eventLoop.schedule(() -> fail(probes.timedOut()), chosen.connectionTimeout());
             Connection made = new Connection(chosen, chosen.sessionTimeout(options), callbacks.watcher(this::process));
             connection = made;
+            connectingAt = config.ticker().nanos();
             made.start();
             servers.follow(chosen);
             probes.start();
@@ -249,7 +253,7 @@ public final class SessionConnector {
                         stripes,
                         id.value(),
                         acl.of(layout.slot(id.value(), 0)),
-                        granted,
+                        new SessionProof(granted, config.ticker(), connectingAt),
                         config.ticker(),
                         eventLoop,
                         dispatcher,

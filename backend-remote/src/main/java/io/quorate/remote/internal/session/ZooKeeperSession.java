@@ -297,6 +297,13 @@ final class ZooKeeperSession implements Session {
         if (state() != SessionState.SUSPENDED || lifecycle.isClosing()) {
             return;
         }
+        Duration granted = Duration.ofMillis(connection.zooKeeper().getSessionTimeout());
+        // The timeout is 0 if the session has expired since. That event follows.
+        if (!granted.isZero() && granted.compareTo(options.timeout()) < 0) {
+            lost("its new server grants a timeout of only " + BackendText.format(granted)
+                    + "; give all servers the same maxSessionTimeout");
+            return;
+        }
         lostCheck.stop();
         context.dispatcher().connected();
         // The renewal must be the first request, so that no read on the new server returns an older state.
