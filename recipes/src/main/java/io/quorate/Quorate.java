@@ -422,7 +422,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
         /**
          * Sets how long the backend keeps what the client owns without a sign of life; positive. The default is 15
-         * seconds.
+         * seconds, and 30 on ZooKeeper.
          */
         public Builder sessionTimeout(Duration timeout) {
             session = session.toBuilder()

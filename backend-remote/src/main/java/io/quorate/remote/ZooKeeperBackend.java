@@ -12,6 +12,8 @@ import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Every session has a Curator client of its own, so that its entries, watches and connection end together. A session
  * is never replaced: once the servers have ended it, it stays expired.
+ *
+ * <p>The default session timeout is 30 seconds, or the nearest one that the options and the servers allow.
  *
  * <p>Values are stored unchanged as the data of nodes, so that other tools can read them. A revision is a zxid. The
  * adapter keeps nodes of its own below {@code /quorate} in its namespace, and creates them with the first session.
@@ -37,6 +41,9 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class ZooKeeperBackend implements Backend {
 
+    /** Twice that of the other backends, because a write proves only half of the timeout here. */
+    private static final Duration DEFAULT_SESSION_TIMEOUT = Duration.ofSeconds(30);
+
     private final ZooKeeperOptions config;
     private final Capabilities capabilities;
     private final Set<SessionConnector> sessions = ConcurrentHashMap.newKeySet();
@@ -49,7 +56,10 @@ public final class ZooKeeperBackend implements Backend {
                 Math.min(config.maxValueBytes(), ClientProperties.readableValueBytes()),
                 config.maxCommitSize(),
                 config.minSessionTimeout(),
-                config.maxSessionTimeout());
+                config.maxSessionTimeout(),
+                Collections.max(List.of(
+                        config.minSessionTimeout(),
+                        Collections.min(List.of(DEFAULT_SESSION_TIMEOUT, config.maxSessionTimeout())))));
         this.servers = new Servers(config.forClient());
     }
 
@@ -75,7 +85,8 @@ public final class ZooKeeperBackend implements Backend {
 
     @Override
     @ForAuthors
-    public CompletableFuture<Session> open(SessionOptions options) {
+    public CompletableFuture<Session> open(SessionOptions requested) {
+        SessionOptions options = requested.withDefaultsOf(capabilities);
         capabilities.check(options);
         requireOpen();
         SessionConnector opening =

@@ -41,7 +41,7 @@ public final class ZooKeeperOptions {
     public static final int DEFAULT_MAX_REQUEST_BYTES = 1024 * 1024 - 16 * 1024;
 
     private final List<HostAndPort> servers;
-    private final Duration connectionTimeout;
+    private final @Nullable Duration connectionTimeout;
     private final Key namespace;
     private final Authentication authentication;
     private final AccessControl accessControl;
@@ -70,7 +70,7 @@ public final class ZooKeeperOptions {
         this.maxSessionTimeout = from.maxSessionTimeout;
         this.curator = from.curator;
         this.ticker = from.ticker;
-        requirePositive("connectionTimeout", connectionTimeout);
+        requirePositive("connectionTimeout", connectionTimeout());
         requirePositive("minSessionTimeout", minSessionTimeout);
         if (maxSessionTimeout.compareTo(minSessionTimeout) < 0) {
             throw new IllegalArgumentException("maxSessionTimeout must not be below minSessionTimeout");
@@ -109,7 +109,7 @@ public final class ZooKeeperOptions {
 
     /** Returns the value of {@link Builder#connectionTimeout}. */
     public Duration connectionTimeout() {
-        return connectionTimeout;
+        return connectionTimeout == null ? DEFAULT_CONNECTION_TIMEOUT : connectionTimeout;
     }
 
     /** Returns the value of {@link Builder#namespace}. */
@@ -309,7 +309,7 @@ public final class ZooKeeperOptions {
     @Override
     public String toString() {
         return "ZooKeeperOptions[connectString=" + connectString()
-                + ", connectionTimeout=" + BackendText.format(connectionTimeout)
+                + ", connectionTimeout=" + BackendText.format(connectionTimeout())
                 + ", namespace=" + namespace
                 + ", authentication=" + authentication
                 + ", accessControl=" + accessControl
@@ -338,7 +338,7 @@ public final class ZooKeeperOptions {
     public static final class Builder {
 
         private String connectString;
-        private Duration connectionTimeout = DEFAULT_CONNECTION_TIMEOUT;
+        private @Nullable Duration connectionTimeout;
         private Key namespace = Key.ROOT;
         private Authentication authentication = new Authentication.None();
         private AccessControl accessControl = new AccessControl.Automatic();
@@ -379,7 +379,10 @@ public final class ZooKeeperOptions {
             return this;
         }
 
-        /** Sets the time for which opening and closing a session wait for a server. Positive; 10 seconds by default. */
+        /**
+         * Sets the time for which opening and closing a session wait for a server. Positive; 10 seconds by default, and
+         * 20 if the Curator builder has its own {@code zookeeperFactory}.
+         */
         public Builder connectionTimeout(Duration value) {
             this.connectionTimeout = value;
             return this;

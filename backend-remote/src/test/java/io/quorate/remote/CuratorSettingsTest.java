@@ -312,6 +312,9 @@ final class CuratorSettingsTest {
                             .options()
                             .timeout())
                     .isEqualTo(own);
+            SessionOptions likeTheDefault =
+                    SessionOptions.builder("x").timeout(Duration.ofSeconds(30)).build();
+            assertThat(await(backend.open(likeTheDefault)).options().timeout()).hasSeconds(30);
         }
         assertThat(new CuratorSettings(options(builder).build().forClient()).connectionTimeout())
                 .hasSeconds(12);
@@ -319,6 +322,18 @@ final class CuratorSettingsTest {
                                 options(builder).connectionTimeout(own).build().forClient())
                         .connectionTimeout())
                 .isEqualTo(own);
+    }
+
+    /** Its handle waits for 10 seconds if the first of three servers is silent. */
+    @Test
+    void ownFactoryDoublesOnlyTheDefaultConnectionTimeout() {
+        ZooKeeperOptions.Builder options = options(PromptServerList.curator());
+
+        assertThat(new CuratorSettings(options.build().forClient()).connectionTimeout())
+                .hasSeconds(20);
+        options.connectionTimeout(Duration.ofSeconds(10));
+        assertThat(new CuratorSettings(options.build().forClient()).connectionTimeout())
+                .hasSeconds(10);
     }
 
     @Test

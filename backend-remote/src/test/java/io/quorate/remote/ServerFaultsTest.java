@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Isolated
 final class ServerFaultsTest {
 
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     /** A proof lasts for 30 % of this after a fault: 10 seconds for the servers, and up to 9 to reconnect. */
     private static final Duration SURVIVES_A_FROZEN_LEADER = Duration.ofSeconds(70);
@@ -72,6 +72,9 @@ final class ServerFaultsTest {
     private final List<AutoCloseable> clients = new CopyOnWriteArrayList<>();
     private final Map<String, String> tls = new HashMap<>();
     private Duration sessionTimeout = DEFAULT_TIMEOUT;
+
+    /** Zero for a fault that lasts until the locks are released. */
+    private Duration faultLasts = Duration.ZERO;
 
     private interface Locks {
         Held acquire(String name) throws Exception;
@@ -104,6 +107,14 @@ final class ServerFaultsTest {
     void slowEnsembleCostsNoLock() throws Exception {
         try (ServerProcesses servers = new ServerProcesses(directory, tls)) {
             compare(servers, Fault.SLOW, 0, 1, 2);
+        }
+    }
+
+    @Test
+    void leaderThatIsCutOffForSevenSecondsCostsNoLock() throws Exception {
+        faultLasts = Duration.ofSeconds(7);
+        try (ServerProcesses servers = new ServerProcesses(directory, tls)) {
+            compare(servers, Fault.CUT_OFF_FROM_SERVERS, servers.awaitLeader());
         }
     }
 
@@ -149,11 +160,14 @@ final class ServerFaultsTest {
             for (int victim : victims) {
                 servers.set(fault, victim, true);
             }
+            if (!faultLasts.isZero()) {
+                waitFor(faultLasts);
+                servers.set(fault, victims[0], false);
+            }
             boolean losesLeader = hitsLeader && (fault == Fault.FROZEN || fault == Fault.KILLED);
             Duration outage = losesLeader ? servers.awaitSuccessorOf(leader) : Duration.ZERO;
             // By then, each proof from before the fault has ended, and ZooKeeper's client has noticed a silent server.
-            Duration observed = Duration.ofSeconds(5).plus(sessionTimeout.dividedBy(2));
-            await().pollDelay(observed).atMost(observed.multipliedBy(2)).until(() -> true);
+            waitFor(Duration.ofSeconds(5).plus(sessionTimeout.dividedBy(2)));
 
             long kept = quorate.stream().filter(Contest::isKept).count();
             System.out.printf(
@@ -176,6 +190,10 @@ final class ServerFaultsTest {
             threads.invokeAll(clients.stream().map(ServerFaultsTest::closing).toList());
             clients.clear();
         }
+    }
+
+    private static void waitFor(Duration time) {
+        await().pollDelay(time).atMost(time.multipliedBy(2)).until(() -> true);
     }
 
     /** Opens holders and their rivals, which all connect to the server that admits them. */

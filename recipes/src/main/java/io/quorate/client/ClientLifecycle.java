@@ -55,7 +55,8 @@ public final class ClientLifecycle {
      * @throws IllegalArgumentException if the backend does not grant the session timeout
      */
     public ClientLifecycle(Backend backend, boolean ownsBackend, Settings settings) {
-        backend.capabilities().check(settings.session());
+        SessionOptions session = settings.session().withDefaultsOf(backend.capabilities());
+        backend.capabilities().check(session);
         this.ownBackend = ownsBackend ? backend : null;
         this.threads = new CallbackThreads(settings.session().ownerName(), this::scheduleWithoutThread);
         Executor chosen = settings.callbackExecutor().map(threads::submittingTo).orElse(threads.callbacks());
@@ -66,7 +67,7 @@ public final class ClientLifecycle {
         // An event loop of the user's decides what time it is, as that of a simulation does.
         EventLoop time = settings.callbackExecutor().orElse(null) instanceof EventLoop eventLoop ? eventLoop : null;
         this.delays = time != null ? time::schedule : threads::schedule;
-        this.sessions = new SessionSource(backend, settings.session(), events, time);
+        this.sessions = new SessionSource(backend, session, events, time);
         this.simulated =
                 settings.callbackExecutor().orElse(null) instanceof SimulatedThreads supplied ? supplied : null;
         Executor workers = simulated != null ? simulated::startThread : threads.workers();

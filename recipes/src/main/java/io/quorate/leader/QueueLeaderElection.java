@@ -17,6 +17,7 @@ import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeState;
 import io.quorate.recipe.Timer;
+import io.quorate.spi.Session;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;
@@ -55,8 +56,8 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
 
     private final Requeue requeue;
 
-    /** How long before its lease expires a task is asked to stop. */
-    private final Duration stopGrace;
+    /** How long before its lease expires a task is asked to stop; null for the default. */
+    private final @Nullable Duration stopGrace;
 
     private final Duration closeTimeout;
     private final boolean finishOnClose;
@@ -124,13 +125,23 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         this.pauses = builder.settings.newBackoff();
     }
 
-    private static Duration stopGrace(@Nullable Duration chosen, Duration sessionTimeout) {
-        Duration grace = chosen != null ? chosen : sessionTimeout.dividedBy(10);
-        if (grace.compareTo(sessionTimeout.dividedBy(4)) >= 0) {
+    private static @Nullable Duration stopGrace(@Nullable Duration grace, Duration sessionTimeout) {
+        if (grace != null && grace.compareTo(sessionTimeout.dividedBy(4)) >= 0) {
             throw new IllegalArgumentException("the stop grace must be less than a quarter of the session timeout, "
                     + Durations.format(sessionTimeout) + ", but is " + Durations.format(grace));
         }
         return grace;
+    }
+
+    /** The default follows the timeout that the backend has granted, which may be far below the requested one. */
+    private Duration stopGrace() {
+        if (stopGrace != null) {
+            return stopGrace;
+        }
+        Session open = context().openSession();
+        return (open == null ? context().sessionOptions() : open.options())
+                .timeout()
+                .dividedBy(10);
     }
 
     @Override
@@ -201,7 +212,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
 
     /** Stops the task before its lease expires. Renewals move that moment, so the timer checks it again each time. */
     private void stopInTime(Run run) {
-        Duration left = run.term.remaining().minus(stopGrace);
+        Duration left = run.term.remaining().minus(stopGrace());
         if (left.isNegative() || left.isZero()) {
             stop(run);
         } else {

@@ -21,16 +21,26 @@ import org.jspecify.annotations.Nullable;
  * @param maxCommitSize the largest number of guards and operations in one commit, together
  * @param minSessionTimeout the shortest session timeout that can be asked for
  * @param maxSessionTimeout the longest session timeout that can be asked for
+ * @param defaultSessionTimeout the session timeout of a client that sets none
  */
 @ForAuthors
 public record Capabilities(
-        int maxValueBytes, int maxCommitSize, Duration minSessionTimeout, Duration maxSessionTimeout) {
+        int maxValueBytes,
+        int maxCommitSize,
+        Duration minSessionTimeout,
+        Duration maxSessionTimeout,
+        Duration defaultSessionTimeout) {
 
     /** The default of {@link #maxValueBytes()}: 512 KiB. */
     public static final int DEFAULT_MAX_VALUE_BYTES = 512 * 1024;
 
     /** The default of {@link #maxCommitSize()}. */
     public static final int DEFAULT_MAX_COMMIT_SIZE = 128;
+
+    /** Creates limits whose default session timeout is {@link SessionOptions#DEFAULT_TIMEOUT}. */
+    public Capabilities(int maxValueBytes, int maxCommitSize, Duration minSessionTimeout, Duration maxSessionTimeout) {
+        this(maxValueBytes, maxCommitSize, minSessionTimeout, maxSessionTimeout, SessionOptions.DEFAULT_TIMEOUT);
+    }
 
     /**
      * Refuses a commit that exceeds a limit.

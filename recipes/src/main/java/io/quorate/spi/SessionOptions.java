@@ -16,19 +16,21 @@ import java.time.Duration;
 @ForAuthors
 public final class SessionOptions {
 
-    /** The default of {@link #timeout()}: 15 seconds. */
+    /** The default of {@link #timeout()} unless the backend has its own: 15 seconds. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
 
     private static final int MAX_OWNER_NAME = 128;
 
     private final String ownerName;
     private final Duration timeout;
+    private final boolean isTimeoutSet;
     private final Key namespace;
     private final boolean marksNamespace;
 
     private SessionOptions(Builder from) {
         this.ownerName = from.ownerName;
         this.timeout = from.timeout;
+        this.isTimeoutSet = from.isTimeoutSet;
         this.namespace = from.namespace;
         this.marksNamespace = from.marksNamespace;
         if (ownerName.isBlank()) {
@@ -49,7 +51,7 @@ public final class SessionOptions {
         }
     }
 
-    /** Returns a builder with a timeout of 15 seconds and no namespace. */
+    /** Returns a builder with the default timeout and no namespace. */
     public static Builder builder(String ownerName) {
         return new Builder(ownerName);
     }
@@ -64,9 +66,21 @@ public final class SessionOptions {
         return ownerName;
     }
 
-    /** Returns the value of {@link Builder#timeout}. */
+    /** Returns the value of {@link Builder#timeout}, or else the default. */
     public Duration timeout() {
         return timeout;
+    }
+
+    /** Returns whether {@link Builder#timeout} was called. If not, a backend may choose another timeout. */
+    public boolean isTimeoutSet() {
+        return isTimeoutSet;
+    }
+
+    /** Returns these options with the default timeout of a backend, unless a timeout is set. */
+    public SessionOptions withDefaultsOf(Capabilities backend) {
+        Builder copy = toBuilder();
+        copy.timeout = isTimeoutSet ? timeout : backend.defaultSessionTimeout();
+        return copy.build();
     }
 
     /** Returns the value of {@link Builder#namespace}. */
@@ -91,6 +105,7 @@ public final class SessionOptions {
 
         private String ownerName;
         private Duration timeout = DEFAULT_TIMEOUT;
+        private boolean isTimeoutSet;
         private Key namespace = Key.ROOT;
         private boolean marksNamespace = true;
 
@@ -101,6 +116,7 @@ public final class SessionOptions {
         private Builder(SessionOptions from) {
             this.ownerName = from.ownerName;
             this.timeout = from.timeout;
+            this.isTimeoutSet = from.isTimeoutSet;
             this.namespace = from.namespace;
             this.marksNamespace = from.marksNamespace;
         }
@@ -120,6 +136,7 @@ public final class SessionOptions {
          */
         public Builder timeout(Duration value) {
             this.timeout = value;
+            this.isTimeoutSet = true;
             return this;
         }
 

@@ -14,12 +14,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The user's {@code ZooKeeperOptions} in the terms of ZooKeeper's client. That class describes the components.
  *
+ * @param connectionTimeout null if the user has set none
  * @param hasOwnAcl whether the user has chosen the {@code acl}, so that a Curator builder must not choose another
  * @param requiresSasl whether a failed SASL login ends the session
  */
 public record ClientOptions(
         String connectString,
-        Duration connectionTimeout,
+        @Nullable Duration connectionTimeout,
         Key namespace,
         List<AuthInfo> logins,
         boolean requiresSasl,

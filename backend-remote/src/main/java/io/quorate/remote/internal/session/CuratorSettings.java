@@ -172,23 +172,24 @@ public final class CuratorSettings {
     }
 
     public Duration connectionTimeout() {
-        return timeout(
-                options.connectionTimeout(),
-                ClientOptions.DEFAULT_CONNECTION_TIMEOUT,
-                given.getConnectionTimeoutMs(),
-                CURATOR_CONNECTION_TIMEOUT_MILLIS);
+        Duration set = options.connectionTimeout();
+        if (set != null) {
+            return set;
+        }
+        // The handle of another factory waits for a silent server as long as its share of the session timeout. With
+        // three servers, that is the whole default.
+        Duration byDefault = ClientOptions.DEFAULT_CONNECTION_TIMEOUT.multipliedBy(hasDefaultFactory() ? 1 : 2);
+        return timeout(given.getConnectionTimeoutMs(), CURATOR_CONNECTION_TIMEOUT_MILLIS, byDefault);
     }
 
     public Duration sessionTimeout(SessionOptions session) {
-        return timeout(
-                session.timeout(),
-                SessionOptions.DEFAULT_TIMEOUT,
-                given.getSessionTimeoutMs(),
-                CURATOR_SESSION_TIMEOUT_MILLIS);
+        return session.isTimeoutSet()
+                ? session.timeout()
+                : timeout(given.getSessionTimeoutMs(), CURATOR_SESSION_TIMEOUT_MILLIS, session.timeout());
     }
 
-    /** A timeout of the builder replaces Quorate's default. Neither side shows whether a default value was set. */
-    private static Duration timeout(Duration own, Duration ownDefault, int millis, int defaultMillis) {
-        return own.equals(ownDefault) && millis != defaultMillis && millis > 0 ? Duration.ofMillis(millis) : own;
+    /** A timeout of the builder replaces Quorate's default. The builder does not show whether its default was set. */
+    private static Duration timeout(int millis, int defaultMillis, Duration ownDefault) {
+        return millis != defaultMillis && millis > 0 ? Duration.ofMillis(millis) : ownDefault;
     }
 }

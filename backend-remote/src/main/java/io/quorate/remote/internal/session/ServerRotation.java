@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerRotation implements HostProvider {
 
-    /** The time that each of three servers has to accept a connection with the default session timeout. */
+    /** The longest time that a server has to accept a reconnection. */
     private static final int LONGEST_WAIT_MILLIS = 5_000;
 
     private final HostProvider delegate;

@@ -10,6 +10,7 @@ import io.quorate.spi.SessionOptions;
 import io.quorate.spring.QuorateBuilderCustomizer;
 import io.quorate.spring.QuorateConnectionDetails;
 import io.quorate.spring.internal.client.QuorateProperties.Start;
+import java.time.Duration;
 import java.util.Optional;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -94,7 +95,10 @@ public class ClientConfiguration {
         String name = properties.ownerName();
         Quorate.Builder builder = Quorate.builder();
         apply("quorate.owner-name", () -> builder.ownerName(name == null ? OwnerName.of(environment) : name));
-        apply("quorate.session-timeout", () -> builder.sessionTimeout(properties.sessionTimeout()));
+        Duration timeout = properties.sessionTimeout();
+        if (timeout != null) {
+            apply("quorate.session-timeout", () -> builder.sessionTimeout(timeout));
+        }
         apply("quorate.operation-timeout", () -> builder.operationTimeout(properties.operationTimeout()));
         String namespace = properties.namespace();
         if (namespace != null) {
@@ -107,10 +111,11 @@ public class ClientConfiguration {
             return properties.start() == Start.LAZILY ? builder.openLazily(backend) : builder.open(backend);
         } catch (IllegalArgumentException e) {
             // This check cannot come first, because a customizer may replace the timeout with one that is valid.
-            SessionOptions session = SessionOptions.builder("any")
-                    .timeout(properties.sessionTimeout())
-                    .build();
-            apply("quorate.session-timeout", () -> backend.capabilities().check(session));
+            if (timeout != null) {
+                SessionOptions session =
+                        SessionOptions.builder("any").timeout(timeout).build();
+                apply("quorate.session-timeout", () -> backend.capabilities().check(session));
+            }
             throw e;
         }
     }

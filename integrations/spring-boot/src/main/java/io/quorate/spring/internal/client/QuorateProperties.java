@@ -17,7 +17,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param start Whether the start of the application waits for the backend.
  * @param autoStartup Whether to start jobs, elections and shard owners. Switch it off for a test or a one-off command.
  * @param namespace Key below which all keys of this application live, such as "/shop". By default there is none.
- * @param sessionTimeout Time without a sign of life after which the backend frees what this instance holds.
+ * @param sessionTimeout Time without a sign of life after which the backend frees what this instance holds. By default
+ *     15 seconds, and 30 on ZooKeeper.
  * @param operationTimeout Time that a blocking operation without a limit of its own waits for the backend.
  * @param ownerName Name of this instance, as people see it in the queue of a lock. By default the name of the
  *     application, the host and the process id.
@@ -35,7 +36,7 @@ public record QuorateProperties(
         @DefaultValue("wait") Start start,
         @DefaultValue("true") boolean autoStartup,
         @Nullable String namespace,
-        @DefaultValue("15s") Duration sessionTimeout,
+        @Nullable Duration sessionTimeout,
         @DefaultValue("10s") Duration operationTimeout,
         @Nullable String ownerName,
         @DefaultValue("5s") Duration leaderOnlyGrace,

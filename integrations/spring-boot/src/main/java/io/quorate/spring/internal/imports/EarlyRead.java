@@ -196,8 +196,8 @@ final class EarlyRead {
         if (!hasUri && database.isEmpty()) {
             return;
         }
-        Quorate.Builder builder =
-                Quorate.builder().sessionTimeout(client.sessionTimeout()).operationTimeout(client.operationTimeout());
+        Quorate.Builder builder = Quorate.builder().operationTimeout(client.operationTimeout());
+        Optional.ofNullable(client.sessionTimeout()).ifPresent(builder::sessionTimeout);
         Optional.ofNullable(client.namespace()).map(Key::of).ifPresent(builder::namespace);
         try (Backend backend = hasUri
                         ? Backends.create(String.valueOf(uri))

@@ -72,8 +72,9 @@ public final class BareApplication extends GenericApplicationContext {
         Duration timeout = Binder.get(getEnvironment())
                 .bindOrCreate("quorate", QuorateProperties.class)
                 .sessionTimeout();
+        Duration chosen = timeout == null ? Duration.ofSeconds(15) : timeout;
         registerBean(
-                Quorate.class, () -> client.builder().sessionTimeout(timeout).openLazily(client.backend()));
+                Quorate.class, () -> client.builder().sessionTimeout(chosen).openLazily(client.backend()));
         return with("quorate.leader-only-grace", "0s").started();
     }
 
