@@ -50,8 +50,6 @@ final class PausedClientsTest {
     private final List<String> falseLeases = new ArrayList<>();
     private int aimed;
     private int granted;
-    private Process process;
-    private PrintWriter commands;
 
     PausedClientsTest() throws Exception {}
 
@@ -59,12 +57,12 @@ final class PausedClientsTest {
     @ValueSource(strings = {"ClientCnxnSocketNetty", "ClientCnxnSocketNIO"})
     @Timeout(value = 10, unit = MINUTES)
     void pauseUntilTheExpiryGivesNoFalseLease(String socket) throws Exception {
-        start(socket);
+        Process process = start(socket);
         try {
             for (int round = 0; aimed < PAUSES; round++) {
                 try (Quorate first = open();
                         Quorate rival = open()) {
-                    pauseOnce(round, first, rival);
+                    pauseOnce(process, round, first, rival);
                 }
             }
         } finally {
@@ -83,8 +81,8 @@ final class PausedClientsTest {
         return Quorate.builder().sessionTimeout(Duration.ofSeconds(40)).open("zookeeper://" + servers.connectString());
     }
 
-    private void start(String socket) throws IOException {
-        process = new ProcessBuilder(
+    private Process start(String socket) throws IOException {
+        Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
@@ -97,15 +95,16 @@ final class PausedClientsTest {
                                 + servers.address((servers.leader() + 1) % 3).getPort())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        commands = new PrintWriter(process.getOutputStream(), true, UTF_8);
         new Thread(() -> process.inputReader(UTF_8)
                         .lines()
                         .map(line -> line.split(" ", -1))
                         .forEach(words -> remaining.merge(words[0], Long.valueOf(words[1]), Math::max)))
                 .start();
+        return process;
     }
 
-    private void pauseOnce(int round, Quorate first, Quorate rival) throws Exception {
+    private void pauseOnce(Process process, int round, Quorate first, Quorate rival) throws Exception {
+        PrintWriter commands = new PrintWriter(process.getOutputStream(), true, UTF_8);
         Map<String, CompletableFuture<Long>> rivals = new HashMap<>();
         for (int i = 0; i < 18; i++) {
             String name = round + "-" + i + "-" + (i < 2 ? HOLDER : i < 10 ? "waiter" : PausedClients.CANDIDATE);
@@ -118,14 +117,14 @@ final class PausedClientsTest {
                     .until(() -> name.contains(HOLDER) ? remaining.containsKey(name) : queued(name) == 2);
             rivals.put(name, PausedClients.acquire(rival, name).thenApply(lease -> System.nanoTime()));
         }
-        signal("STOP");
+        signal(process, "STOP");
         // By then the process has stopped, and the follower has reported its last requests.
         waitUntil(System.nanoTime() + TICK.toNanos());
         remaining.clear();
         first.close();
         waitUntil(MILLISECONDS.toNanos(aim() - 100 - round % 4 * 75L));
         long resumedAt = System.nanoTime();
-        signal("CONT");
+        signal(process, "CONT");
         commands.println(PausedClients.REPORT);
         waitUntil(resumedAt + PausedClients.TIMEOUT.toNanos() * 3 / 4);
 
@@ -161,7 +160,7 @@ final class PausedClientsTest {
         return most.getKey();
     }
 
-    private void signal(String name) throws Exception {
+    private static void signal(Process process, String name) throws Exception {
         new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
                 .start()
                 .waitFor();

@@ -45,8 +45,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Compares Quorate's lock with Curator's on three server processes, of which one fails. Each server has two holders of
  * each library, and a rival waits for each lock. The test prints who kept a lock, and how long the hand-over took.
  *
- * <p>One difference is intended. If the leader freezes, the servers need 10 seconds to replace it. That is longer than
- * a lease is proven with the default session timeout.
+ * <p>One difference is intended. If the leader freezes, the servers need 10 seconds to replace it. That can be longer
+ * than a lease is proven with the default session timeout.
  */
 @Full
 @Isolated

@@ -1,5 +1,6 @@
 package io.quorate.remote;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,12 +41,16 @@ final class SessionTimeoutTest {
 
     SessionTimeoutTest() throws Exception {}
 
+    private static Duration granted(Quorate client) {
+        return requireNonNull(client.context().openSession()).options().timeout();
+    }
+
     @ParameterizedTest
     @CsvSource({"'', 30", "?maxSessionTimeout=20s, 20", "?minSessionTimeout=35s, 35"})
     void defaultIsThirtySecondsIfTheOptionsAllowIt(String parameters, int seconds) throws Exception {
         try (Quorate client = Quorate.open(uri + parameters)) {
             assertThat(client.context().sessionOptions().timeout()).hasSeconds(seconds);
-            assertThat(client.context().openSession().options().timeout()).hasSeconds(seconds);
+            assertThat(granted(client)).hasSeconds(seconds);
         }
     }
 
@@ -53,7 +58,7 @@ final class SessionTimeoutTest {
     void timeoutThatIsTheDefaultElsewhereIsHonoured() throws Exception {
         try (Quorate client =
                 Quorate.builder().sessionTimeout(Duration.ofSeconds(15)).open(uri)) {
-            assertThat(client.context().openSession().options().timeout()).hasSeconds(15);
+            assertThat(granted(client)).hasSeconds(15);
         }
     }
 
@@ -69,7 +74,7 @@ final class SessionTimeoutTest {
             election.start();
 
             assertThat(stopped).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(false);
-            assertThat(client.context().openSession().options().timeout()).hasSeconds(6);
+            assertThat(granted(client)).hasSeconds(6);
         }
     }
 

@@ -64,7 +64,8 @@ final class SessionProofTest {
     /** Renews when that is due, and returns the least time that remained. */
     private long renewUntil(long end, long roundTrip) {
         long least = Long.MAX_VALUE;
-        while (now < end) {
+        for (int renewals = 0; now < end; renewals++) {
+            assertThat(renewals).as("renewals").isLessThan(1_000);
             long sentAt = Math.max(now + 1, due());
             least = Math.min(least, until() - sentAt - roundTrip);
             write(sentAt, sentAt + roundTrip);
@@ -159,7 +160,7 @@ final class SessionProofTest {
 
         write(resumed);
         int renewals = 0;
-        for (; until() == before; renewals++) {
+        for (; until() == before && renewals < 100; renewals++) {
             write(due());
         }
 
