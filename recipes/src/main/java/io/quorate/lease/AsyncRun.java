@@ -1,5 +1,6 @@
 package io.quorate.lease;
 
+import java.util.concurrent.CancellationException;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.ForAuthors;
@@ -40,8 +41,8 @@ public final class AsyncRun<T extends @Nullable Object> {
      */
     private volatile CompletableFuture<Boolean> cancellation = CompletableFuture.completedFuture(true);
 
-    /** Completes when a closing client asks the task to stop. */
-    private final CompletableFuture<Void> closing = new CompletableFuture<>();
+    /** Completes when a closing client asks the task to stop, with the failure that replaces a cancellation. */
+    private final CompletableFuture<OwnershipLostException> closing = new CompletableFuture<>();
 
     /** Keeps a closing client waiting until the task has ended. */
     private volatile Subscription running = () -> {};
@@ -70,9 +71,11 @@ public final class AsyncRun<T extends @Nullable Object> {
     }
 
     /** Begins the task as {@link #start} does. A closing client stops the task as {@link RunningTasks} describes. */
-    void startUntilClose(Supplier<? extends CompletionStage<T>> task) {
+    void startUntilClose(String description, Supplier<? extends CompletionStage<T>> task) {
+        Runnable stop =
+                () -> closing.complete(new OwnershipLostException(description, lease.token(), "its client is closing"));
         start(() -> {
-            running = RunningTasks.of(context).add(lease, null, () -> closing.complete(null));
+            running = RunningTasks.of(context).add(lease, null, stop);
             return task.get();
         });
     }
@@ -115,7 +118,8 @@ public final class AsyncRun<T extends @Nullable Object> {
     }
 
     private void end(@Nullable T value, @Nullable Throwable failure) {
-        Throwable lost = lossOf(lease, failure);
+        boolean isStopped = closing.isDone() && failure instanceof CancellationException;
+        Throwable lost = isStopped ? closing.join() : lossOf(lease, failure);
         boolean isConnected = lease.state() == Lease.State.HELD;
         CompletableFuture<Void> released = release.get().copy();
         running.close();

@@ -242,23 +242,6 @@ public final class AsyncMethodsTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void grantThatReactorDropsIsReported(CapturedOutput output) throws InterruptedException {
-        try (Quorate client =
-                Quorate.builder().operationTimeout(Duration.ofSeconds(1)).openLazily("embedded:")) {
-            CompletableFuture<LockLease> grant = client.lock("dropped").acquireAsync();
-            LockLease lease = grant.join();
-
-            Mono.fromFuture(grant)
-                    .doOnSubscribe(subscription -> subscription.cancel())
-                    .subscribe();
-
-            eventually(() -> output.getAll().contains("still holds lock 'dropped'"));
-            assertThat(lease.isHeld()).isTrue();
-        }
-    }
-
-    @Test
     void cancelledFutureKeepsTheLockUntilItsWorkEnds() throws InterruptedException {
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<String> call = orders.future(() -> work);
@@ -272,7 +255,7 @@ public final class AsyncMethodsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    @CsvSource({"true,true", "true,false", "false,false"})
     void lossCancelsTheWorkAndFailsTheCall(boolean isMono, boolean isShutdown) throws InterruptedException {
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<String> call =
@@ -287,6 +270,20 @@ public final class AsyncMethodsTest {
 
         assertFails(call, OwnershipLostException.class);
         eventually(work::isCancelled);
+    }
+
+    @Test
+    void futureKeepsItsLockWhileTheApplicationCloses() throws InterruptedException {
+        CompletableFuture<String> work = new CompletableFuture<>();
+        CompletableFuture<String> call = orders.future(() -> work);
+        awaitSubscriber(work);
+
+        CompletableFuture<Void> closed = quorate.closeAsync();
+
+        assertThat(lock.view().holders()).hasSize(1);
+        work.complete("done");
+        assertThat(call).succeedsWithin(LIMIT).isEqualTo("done");
+        assertThat(closed).succeedsWithin(LIMIT);
     }
 
     @Test

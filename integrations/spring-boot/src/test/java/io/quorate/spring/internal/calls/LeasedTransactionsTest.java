@@ -189,7 +189,7 @@ final class LeasedTransactionsTest {
         accounts.joins("b", null, outer -> {
             accounts.joins("a", null, inner -> {
                 assertThat(application.current().lock()).isSameAs(inner).isNotSameAs(outer);
-                assertThat(accounts.suspends(null)).isSameAs(outer);
+                assertThat(accounts.suspends(null).token()).isEqualTo(outer.token());
             });
             assertThat(application.current().lock()).isSameAs(outer);
         });

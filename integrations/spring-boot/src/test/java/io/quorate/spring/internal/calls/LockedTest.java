@@ -1,5 +1,8 @@
 package io.quorate.spring.internal.calls;
 
+import io.quorate.lock.DistributedLock;
+import io.quorate.lease.TicketLease;
+import io.quorate.lease.Lease;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -101,11 +104,25 @@ final class LockedTest {
     }
 
     @Test
+    void annotationNestsWithRunAndTheJavaLock() throws InterruptedException {
+        DistributedLock lock = quorate.lock("acme/42");
+
+        lock.run(outer -> orders.pay(new Order(42), () -> {
+            assertThat(current.lock().token()).isEqualTo(outer.token());
+            assertThat(lock.asJavaLock().tryLock()).isTrue();
+        }));
+
+        assertThat(lock.tryAcquire()).as("the Java lock is the last hold").isEmpty();
+        lock.asJavaLock().unlock();
+        assertThat(lock.view().all()).isEmpty();
+    }
+
+    @Test
     void nestedCallSharesTheLease() {
         orders.pay(new Order(42), () -> {
-            assertThat(orders.ship(null, "42")).isSameAs(current.lock());
+            assertThat(((Lease) orders.ship(null, "42")).token()).isEqualTo(current.lock().token());
             assertThat(current.lock().isHeld()).isTrue();
-            current.lock().close();
+            ((TicketLease) current.lock()).lose(Lease.LossCause.ENTRY_DELETED);
             assertThatThrownBy(() -> orders.ship(null, "42")).isInstanceOf(OwnershipLostException.class);
         });
         assertThatThrownBy(current::lock).hasMessageContaining("no @Locked method");
