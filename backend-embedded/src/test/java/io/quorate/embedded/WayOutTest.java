@@ -127,9 +127,9 @@ final class WayOutTest {
                         (client, name) -> client.readWriteLock(name).readLock().acquire(MAX_WAIT));
             case SEMAPHORE ->
                 names(kind, (client, name) -> {
-client.semaphore(name, 1).setPermits(2);
-return name;
-});
+                    client.semaphore(name, 1).setPermits(2);
+                    return name;
+                });
             case ATOMIC_LONG ->
                 names(kind, (client, name) -> client.atomicLong(name).addAndGet(1));
             case ATOMIC_VALUE ->

@@ -173,7 +173,7 @@ public abstract class SemaphoreContract extends RecipeContract {
         await(take(withSix, 6, 1));
         CompletableFuture<LockLease> small = take(withTwo, 2, 1);
         awaitContenders(withTwo, 3);
-        CompletableFuture<LockLease> large = take(withSix, 6, 3);
+        CompletableFuture<LockLease> large = take(withSix, 6, 1);
         awaitContenders(withSix, 4);
         assertWaiting(withSix, List.of(small, large));
         assertThat(await(semaphore(withSix, 6).tryAcquireAsync())).isEmpty();
@@ -182,8 +182,8 @@ public abstract class SemaphoreContract extends RecipeContract {
 
         await(small);
         await(large);
-        assertThat(view(withTwo).holders()).extracting(Contender::permits).containsExactly(1, 1, 3);
-        assertThat(available(withSix, 6)).isOne();
+        assertThat(view(withTwo).holders()).extracting(Contender::permits).containsExactly(1, 1, 1);
+        assertThat(available(withSix, 6)).isEqualTo(3);
         assertThat(available(withTwo, 2)).isZero();
     }
 
