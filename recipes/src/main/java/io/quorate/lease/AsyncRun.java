@@ -1,6 +1,5 @@
 package io.quorate.lease;
 
-import java.util.concurrent.CancellationException;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.ForAuthors;
@@ -12,6 +11,7 @@ import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RunningTasks;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;

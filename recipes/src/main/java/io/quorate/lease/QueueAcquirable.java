@@ -211,7 +211,8 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
         acquisition.begin().whenComplete((granted, failure) -> {
             if (failure == null && granted.isPresent()) {
                 L lease = granted.get();
-                new AsyncRun<>(context, lease, lease::closeAsync, result).startUntilClose(spec.description(), () -> task.apply(lease));
+                new AsyncRun<>(context, lease, lease::closeAsync, result)
+                        .startUntilClose(spec.description(), () -> task.apply(lease));
             } else {
                 Throwable cause = failure == null ? busy(acquisition, atMost) : failure;
                 CallbackExecutor.complete(

@@ -1,8 +1,5 @@
 package io.quorate.spring.internal.calls;
 
-import io.quorate.lock.DistributedLock;
-import io.quorate.lease.TicketLease;
-import io.quorate.lease.Lease;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,7 +8,10 @@ import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.TimeoutExceededException;
 import io.quorate.embedded.testing.TestEnsemble;
+import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.TicketLease;
+import io.quorate.lock.DistributedLock;
 import io.quorate.spi.Backend;
 import io.quorate.spring.CurrentLease;
 import io.quorate.spring.LockBusyException;
@@ -120,7 +120,8 @@ final class LockedTest {
     @Test
     void nestedCallSharesTheLease() {
         orders.pay(new Order(42), () -> {
-            assertThat(((Lease) orders.ship(null, "42")).token()).isEqualTo(current.lock().token());
+            assertThat(((Lease) orders.ship(null, "42")).token())
+                    .isEqualTo(current.lock().token());
             assertThat(current.lock().isHeld()).isTrue();
             ((TicketLease) current.lock()).lose(Lease.LossCause.ENTRY_DELETED);
             assertThatThrownBy(() -> orders.ship(null, "42")).isInstanceOf(OwnershipLostException.class);
