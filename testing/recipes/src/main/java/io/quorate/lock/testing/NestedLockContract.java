@@ -119,14 +119,16 @@ public abstract class NestedLockContract extends RecipeContract {
             }
             Step step;
             do {
-                step = new Step(
-                        Action.values()[random.nextInt(Action.values().length)],
-                        Target.values()[random.nextInt(Target.values().length)]);
+                step = new Step(any(Action.values(), random), any(Target.values(), random));
             } while (!isPossible(step));
             steps.add(step);
             control.add(step);
             subject.add(step);
             return step;
+        }
+
+        private static <T> T any(T[] values, SplittableRandom random) {
+            return values[random.nextInt(values.length)];
         }
 
         private void follow(Target target, String result) {
