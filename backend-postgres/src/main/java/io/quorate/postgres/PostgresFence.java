@@ -2,6 +2,7 @@ package io.quorate.postgres;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.OwnershipLostException;
@@ -203,6 +204,24 @@ public final class PostgresFence {
     }
 
     /**
+     * Returns whether the server holds the connection's transaction read-only, and it has written nothing. Its commit
+     * then needs no fence. This is so on a standby and on a read-only pool. It takes one round trip, or two if the
+     * transaction is read-only.
+     *
+     * @return false if the connection leads to another product than PostgreSQL
+     * @throws SQLException if a statement fails; the transaction then cannot commit
+     */
+    @ForAuthors
+    public static boolean isReadOnly(Connection connection) throws SQLException {
+        // A transaction may turn read-only after it has written. It has an id then.
+        return connection.isWrapperFor(PGConnection.class)
+                && ApplicationTransaction.run(
+                        connection,
+                        driver -> "on".equals(query(driver, "show transaction_read_only"))
+                                && query(driver, "select pg_catalog.pg_current_xact_id_if_assigned()") == null);
+    }
+
+    /**
      * Returns whether the connection leads to the backend's database, whose origin begins with
      * {@code SERVER_ID/DATABASE_ID/}. Asks for the server last, because products that imitate PostgreSQL lack that
      * function.
@@ -212,7 +231,7 @@ public final class PostgresFence {
                 && origin.startsWith(query(connection, SERVER_ID) + "/");
     }
 
-    private static String query(Connection connection, String sql) throws SQLException {
+    private static @Nullable String query(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(sql)) {
             return row.next() ? row.getString(1) : "";

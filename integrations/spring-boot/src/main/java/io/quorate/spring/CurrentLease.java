@@ -5,7 +5,8 @@ import io.quorate.lease.LockLease;
 
 /**
  * Returns the leases under which the calling thread runs annotated methods. Inject this bean where a parameter for the
- * lease does not fit, as in an event listener. Other threads do not inherit the leases, but coroutines do. Thread-safe.
+ * lease does not fit, as in a scheduled method or an event listener. Other threads do not inherit the leases, but
+ * coroutines do. Thread-safe.
  */
 public interface CurrentLease {
 

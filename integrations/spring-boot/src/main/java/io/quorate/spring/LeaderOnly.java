@@ -10,8 +10,8 @@ import java.lang.annotation.Target;
  * Lets a method of a bean run only on the instance that leads. On all others, a call returns at once. Meant for methods
  * with Spring's {@code @Scheduled}.
  *
- * <p>A parameter of type {@link io.quorate.leader.Leadership} receives the term, also with {@code @Scheduled}. An event
- * listener gets it from {@link CurrentLease}. Transactions are fenced as under {@link Locked}.
+ * <p>A parameter of type {@link io.quorate.leader.Leadership} receives the term. A {@code @Scheduled} method or an
+ * event listener gets it from {@link CurrentLease}. Transactions are fenced as under {@link Locked}.
  *
  * <p>The starter lets this instance compete for the leadership. If the leadership is about to end, the thread that runs
  * the method is interrupted. At shutdown, a running method first gets {@code quorate.leader-only-grace} to finish, 5

@@ -13,9 +13,8 @@ import java.lang.annotation.Target;
  * has ended. A transaction whose lock is lost rolls back with {@link io.quorate.OwnershipLostException}. On the
  * PostgreSQL backend, the server checks the lock inside the commit.
  *
- * <p>The lock does not change what JPA does, so an entity that the caller has read before the lock may be stale. If the
- * method changes such an entity and it has no version, the call throws Spring's {@code ConcurrencyFailureException},
- * and its transaction rolls back. Load the entity inside the method.
+ * <p>The lock does not change what JPA does. An entity may be stale if the caller has read it before the lock, or if it
+ * comes from Hibernate's second-level cache. Refresh it inside the method, or give it a version.
  *
  * <p>A parameter of type {@link io.quorate.lease.LockLease} receives the lease, in place of the caller's argument.
  * {@link CurrentLease} also returns it. The lock is re-entrant for the same name on the same thread, also together with

@@ -41,13 +41,10 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "kotlinx.coroutines",
                 "org.aopalliance..",
                 "org.apache.ibatis.session",
-                "org.hibernate",
-                // Hibernate's documented way to its event listeners, and the keys that its statistics return.
+                // Only Hibernate's own model says which entities it caches.
                 "org.hibernate.engine.spi",
-                "org.hibernate.event.service.spi",
-                "org.hibernate.event.spi",
+                "org.hibernate.metamodel.spi",
                 "org.hibernate.persister.entity",
-                "org.hibernate.stat",
                 "org.mybatis.spring",
                 "org.jspecify.annotations",
                 "org.slf4j",

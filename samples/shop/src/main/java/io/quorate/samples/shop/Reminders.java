@@ -1,6 +1,5 @@
 package io.quorate.samples.shop;
 
-import io.quorate.leader.Leadership;
 import io.quorate.spring.CurrentLease;
 import io.quorate.spring.LeaderOnly;
 import org.slf4j.Logger;
@@ -28,7 +27,9 @@ class Reminders {
 
     @Scheduled(fixedRate = 10_000)
     @LeaderOnly("billing")
-    void remind(Leadership leadership) {
-        log.info("This instance reminds the customers who have not paid, in term {}", leadership.term());
+    void remind() {
+        log.info(
+                "This instance reminds the customers who have not paid, in term {}",
+                current.leadership().term());
     }
 }

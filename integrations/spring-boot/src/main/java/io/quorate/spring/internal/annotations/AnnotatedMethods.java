@@ -113,6 +113,11 @@ public final class AnnotatedMethods implements SmartInstantiationAwareBeanPostPr
         return leaderOnly;
     }
 
+    /** Returns whether a bean has a {@link Locked} method. */
+    boolean hasLocks() {
+        return guards.keySet().stream().anyMatch(guarded -> MethodRules.has(guarded.method(), Locked.class));
+    }
+
     /** Refuses further jobs and leaderships, which would never start. */
     void markStarted() {
         started = true;

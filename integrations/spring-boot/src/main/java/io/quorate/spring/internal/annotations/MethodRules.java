@@ -172,10 +172,8 @@ final class MethodRules {
                                 && LeasedCalls.isPresent("kotlinx.coroutines.reactor.MonoKt")),
                 "a suspending function needs two libraries; add kotlin-reflect and kotlinx-coroutines-reactor");
         refuse(
-                kind.isReactive()
-                        && isScheduled(method)
-                        && ResultKind.parametersOf(method).findAny().isPresent(),
-                "Spring passes no arguments to a reactive @Scheduled method; inject CurrentLease instead");
+                isScheduled(method) && ResultKind.parametersOf(method).findAny().isPresent(),
+                "Spring passes no arguments to a @Scheduled method; remove its parameters, and inject CurrentLease for the lease");
         refuse(
                 kind == ResultKind.FUTURE && isScheduled(method),
                 "@Scheduled neither waits for a future nor logs its failure; return a Mono, or use @ClusterScheduled");

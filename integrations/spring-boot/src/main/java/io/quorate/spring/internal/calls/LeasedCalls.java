@@ -93,13 +93,6 @@ public final class LeasedCalls {
         }
     }
 
-    /** Runs a method that has its lock. */
-    @Nullable
-    Object proceedLocked(MethodInvocation call, Method method, ThreadLeases.Hold hold) throws Throwable {
-        pass(hold.lease(), method, call.getArguments());
-        return transactions == null ? call.proceed() : transactions.guard(method, hold, call);
-    }
-
     /** Called when a method has ended. Runs the release after the caller's transaction, or at once if there is none. */
     void afterTransaction(Method method, ThreadLeases.Hold hold, Runnable release) {
         hold.methodReturned();

@@ -112,7 +112,7 @@ final class LockedMethod implements MethodInterceptor {
     private @Nullable Object proceed(MethodInvocation call, Lease lease, Key key, Runnable release) throws Throwable {
         ThreadLeases.Hold hold = calls.current().hold(lease, key);
         try {
-            return calls.proceedLocked(call, method, hold);
+            return LeasedCalls.proceed(call, method, lease);
         } finally {
             calls.afterTransaction(method, hold, () -> {
                 hold.end();

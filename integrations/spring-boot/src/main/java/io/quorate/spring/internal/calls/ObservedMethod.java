@@ -19,7 +19,7 @@ public record ObservedMethod(Object bean, Method method, BeanFactory beans) {
     /**
      * Calls the method through the bean's proxy. Wraps a checked exception in an {@link UndeclaredThrowableException}.
      */
-    public void call(@Nullable Object[] arguments) {
+    private void call(@Nullable Object[] arguments) {
         observe((invocable, observation) -> ReflectionUtils.invokeMethod(invocable, bean, arguments));
     }
 

@@ -8,18 +8,16 @@ import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.spring.CurrentLease;
-import io.quorate.spring.internal.transactions.LoadHistory;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ThreadLeases implements CurrentLease {
 
-    /** The leases of each thread that has some, oldest first. The lists are immutable. */
-    private final Map<Thread, List<Hold>> holds = new ConcurrentHashMap<>();
+    /** The leases of each thread that has some, oldest first. One transaction may collect thousands. */
+    private final Map<Thread, Collection<Hold>> holds = new ConcurrentHashMap<>();
 
     private final Map<String, LeaderOnlyWork> leaderships;
 
@@ -103,10 +101,11 @@ public final class ThreadLeases implements CurrentLease {
     /** Adds a lease to this thread. The key is null for a term. */
     public Hold hold(Lease lease, @Nullable Key lock) {
         Hold hold = new Hold(lease, lock);
-        holds.merge(
-                hold.thread,
-                List.of(hold),
-                (old, added) -> Stream.concat(old.stream(), added.stream()).toList());
+        holds.compute(hold.thread, (same, present) -> {
+            Collection<Hold> all = present == null ? new ConcurrentLinkedQueue<>() : present;
+            all.add(hold);
+            return all;
+        });
         return hold;
     }
 
@@ -130,13 +129,10 @@ public final class ThreadLeases implements CurrentLease {
     }
 
     /** The use of a lease by one call. Only its thread may use it, except for {@link #end}. */
-    public final class Hold implements LoadHistory {
+    public final class Hold {
         private final Thread thread = Thread.currentThread();
         private final Lease lease;
         private final @Nullable Key lock;
-
-        /** The JPA objects that the thread had loaded before it got this lease, but after its older leases. */
-        private final Set<Object> readBefore = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
         private boolean running = true;
         private @Nullable AsyncWork work;
@@ -150,37 +146,13 @@ public final class ThreadLeases implements CurrentLease {
             return lease;
         }
 
-        /**
-         * Returns a test of whether a loaded JPA object is older than this lease. If an outer call has the same lease,
-         * its record decides. Otherwise all loaded objects are older, and the test records each of them.
-         */
-        @Override
-        public Predicate<Object> readBeforeLock() {
-            Set<Object> known = Collections.newSetFromMap(new IdentityHashMap<>());
-            for (Hold hold : ofThisThread().toList()) {
-                known.addAll(hold.readBefore);
-                if (hold != this && hold.lease.guard().equals(lease.guard())) {
-                    return known::contains;
-                }
-            }
-            return loaded -> !known.add(loaded) || readBefore.add(loaded);
-        }
-
-        @Override
-        public void readAgain(Object entity) {
-            ofThisThread().forEach(hold -> hold.readBefore.remove(entity));
-        }
-
         void methodReturned() {
             running = false;
         }
 
         /** Removes the hold, from any thread. */
         public void end() {
-            holds.computeIfPresent(thread, (same, old) -> {
-                List<Hold> others = old.stream().filter(hold -> hold != this).toList();
-                return others.isEmpty() ? null : others;
-            });
+            holds.computeIfPresent(thread, (same, all) -> all.remove(this) && all.isEmpty() ? null : all);
         }
     }
 }

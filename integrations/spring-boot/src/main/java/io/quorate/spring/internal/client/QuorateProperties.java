@@ -26,6 +26,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     interrupted.
  * @param requiredForHealth Whether an outage of the backend makes the application's health DOWN. An instance with a
  *     member is then also not ready without a quorum.
+ * @param warnOfStaleEntities Whether to warn at startup if a locked method can get an entity without a version from
+ *     before its lock, with open-in-view or from Hibernate's second-level cache.
  */
 @ConfigurationProperties("quorate")
 public record QuorateProperties(
@@ -40,7 +42,8 @@ public record QuorateProperties(
         @DefaultValue("10s") Duration operationTimeout,
         @Nullable String ownerName,
         @DefaultValue("5s") Duration leaderOnlyGrace,
-        @DefaultValue("false") boolean requiredForHealth) {
+        @DefaultValue("false") boolean requiredForHealth,
+        @DefaultValue("true") boolean warnOfStaleEntities) {
 
     /**
      * The member of an embedded quorum. {@link MemberSettings} has its other properties.

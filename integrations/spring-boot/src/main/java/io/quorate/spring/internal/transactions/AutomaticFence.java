@@ -21,8 +21,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Lets PostgreSQL check the thread's leases inside each commit of one transaction manager. This is the <i>fence</i>:
  * the transaction commits before the next holder gets the lease, or not at all.
  *
- * <p>It runs on the committing thread. It does nothing on another backend, and warns once if a transaction runs in
- * another database than that of the backend.
+ * <p>It runs on the committing thread. It does nothing on another backend or in a read-only transaction. It warns once
+ * if a transaction runs in another database than that of the backend.
  */
 final class AutomaticFence {
 
@@ -58,6 +58,9 @@ final class AutomaticFence {
             return;
         }
         try {
+            if (PostgresFence.isReadOnly(holder.getConnection())) {
+                return;
+            }
             for (Lease lease : leases) {
                 if (alwaysSameDatabase) {
                     fence.protect(holder.getConnection(), lease);

@@ -6,54 +6,26 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import org.aopalliance.intercept.Joinpoint;
-import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionHolder;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Keeps a {@link Locked} method from acting on data that its thread has read before the lock. Such data is in the
- * resources that Spring binds to the thread: persistence contexts, MyBatis sessions, and the snapshots of transactions.
+ * Handles two sources of old data before a {@link Locked} method runs: it clears the local cache of a MyBatis session,
+ * and refuses a transaction whose snapshot is older than the lock. Spring binds both to the thread.
  */
 final class EarlierReads {
 
     private final boolean hasJdbc = Transactions.isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
-    private final boolean hasJpa = Transactions.isPresent("org.springframework.orm.jpa.EntityManagerHolder");
-    private final boolean hasHibernate = hasJpa && Transactions.isPresent("org.hibernate.Session");
     private final boolean hasMyBatis = Transactions.isPresent("org.mybatis.spring.SqlSessionHolder");
 
     /** Called before the thread waits for a lock. */
-    void beforeLock(Method method) {
-        if (hasJpa) {
-            for (EntityManagerHolder holder : bound(EntityManagerHolder.class)) {
-                if (!hasHibernate || !EntityGuard.canWatch(holder)) {
-                    throw new StaleReadException(
-                            method,
-                            "the caller has an open EntityManager, and Quorate can check only those of Hibernate; set"
-                                    + " spring.jpa.open-in-view=false, and call the method outside a transaction");
-                }
-            }
-        }
+    void clearCaches() {
         if (hasMyBatis) {
             for (SqlSessionHolder holder : bound(SqlSessionHolder.class)) {
                 holder.getSqlSession().clearCache();
             }
-        }
-    }
-
-    /** Runs a method that has its lock. */
-    @Nullable
-    Object guard(Method method, LoadHistory history, Joinpoint call) throws Throwable {
-        return hasHibernate ? new EntityGuard(method, history).run(call) : call.proceed();
-    }
-
-    /** Throws if a running method has changed an earlier read. */
-    void beforeCommit() {
-        if (hasHibernate) {
-            EntityGuard.ofThisThread().forEach(EntityGuard::check);
         }
     }
 
@@ -70,7 +42,7 @@ final class EarlierReads {
         }
     }
 
-    static <T> List<T> bound(Class<T> type) {
+    private static <T> List<T> bound(Class<T> type) {
         return TransactionSynchronizationManager.getResourceMap().values().stream()
                 .filter(type::isInstance)
                 .map(type::cast)

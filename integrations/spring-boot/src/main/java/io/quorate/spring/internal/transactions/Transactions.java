@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.aopalliance.intercept.Joinpoint;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -27,8 +26,8 @@ import org.springframework.util.StringUtils;
  * Ties the transactions of a thread to the leases of its annotated methods. The interceptors call it on their threads,
  * so that a lock lasts until the caller's transaction has ended. It also adds a listener to each transaction manager,
  * which fails a commit if a lease of the thread has ended. On PostgreSQL, the database checks the leases again inside
- * the commit; that is the <i>fence</i>. Finally, {@code EarlierReads} keeps a method from acting on data that its
- * thread has read before the lock.
+ * the commit; that is the <i>fence</i>. Before a lock, {@code EarlierReads} refuses a transaction that would read from
+ * an older snapshot.
  *
  * <p>Loaded only if the application has {@code spring-tx}.
  */
@@ -59,12 +58,7 @@ public final class Transactions {
         if (TransactionSynchronizationManager.isActualTransactionActive() && !suspendsTransaction(method)) {
             reads.requireNoSnapshot(method);
         }
-        reads.beforeLock(method);
-    }
-
-    /** Runs a method that has its lock, and refuses its changes to entities that were read before the lock. */
-    public @Nullable Object guard(Method method, LoadHistory history, Joinpoint call) throws Throwable {
-        return reads.guard(method, history, call);
+        reads.clearCaches();
     }
 
     /** Runs an action after the caller's transaction. Returns false if the method took part in none. */
@@ -107,7 +101,6 @@ public final class Transactions {
                 listeners.add(new CommitCheck(
                         manager,
                         open,
-                        reads,
                         leasesOfThread,
                         hasPostgres ? new AutomaticFence(beans, manager)::protect : leases -> {}));
                 manager.setTransactionExecutionListeners(listeners);
@@ -117,11 +110,7 @@ public final class Transactions {
 
     /** Follows the transactions of one manager. */
     private record CommitCheck(
-            Object manager,
-            OpenTransactions open,
-            EarlierReads reads,
-            Supplier<List<Lease>> leasesOfThread,
-            Consumer<List<Lease>> fence)
+            Object manager, OpenTransactions open, Supplier<List<Lease>> leasesOfThread, Consumer<List<Lease>> fence)
             implements TransactionExecutionListener {
 
         @Override
@@ -146,7 +135,6 @@ public final class Transactions {
         public void beforeCommit(TransactionExecution transaction) {
             List<Lease> leases = leasesOfThread.get();
             if (!leases.isEmpty() && transaction.isNewTransaction() && !transaction.isReadOnly()) {
-                reads.beforeCommit();
                 leases.forEach(Lease::ensureHeld);
                 fence.accept(leases);
             }

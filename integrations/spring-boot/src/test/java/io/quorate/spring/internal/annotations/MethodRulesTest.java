@@ -46,7 +46,6 @@ final class MethodRulesTest {
         abstract String value(Lease any, LockLease lock, int id);
 
         @LeaderOnly("a")
-        @Scheduled(fixedRate = 1)
         protected abstract void term(Lease any, Leadership term);
 
         @LeaderOnly("a")
@@ -161,7 +160,7 @@ final class MethodRulesTest {
         @Refused("inject CurrentLease")
         @LeaderOnly("a")
         @Scheduled(fixedRate = 1)
-        abstract Mono<Void> reactiveTerm(Leadership term);
+        abstract void scheduledTerm(Leadership term);
 
         @Refused("inject CurrentLease")
         @LeaderOnly("a")

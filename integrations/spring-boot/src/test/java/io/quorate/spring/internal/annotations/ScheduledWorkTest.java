@@ -86,8 +86,8 @@ final class ScheduledWorkTest {
 
         @Scheduled(fixedDelay = 100)
         @LeaderOnly("${tenant}-#{'billing'}")
-        void remind(Leadership term) {
-            terms.put("scheduled", term);
+        void remind() {
+            terms.put("scheduled", current.leadership());
         }
 
         @EventListener
@@ -148,7 +148,6 @@ final class ScheduledWorkTest {
 
     @Test
     void scheduledMethodAndListenerGetTheTerm() {
-        awaitObserved("remind", "SUCCESS");
         await().until(() -> application.terms.containsKey("scheduled"));
         context.publishEvent(new OrderPlaced());
         assertThat(application.terms.get("listener")).isSameAs(application.terms.get("scheduled"));

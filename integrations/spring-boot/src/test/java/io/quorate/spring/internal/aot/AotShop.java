@@ -9,10 +9,10 @@ import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.DefaultValue;
-import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.ConfigWatchers;
+import io.quorate.spring.CurrentLease;
 import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.Locked;
 import java.lang.annotation.Retention;
@@ -109,14 +109,17 @@ public class AotShop {
         private final CountDownLatch ran = new CountDownLatch(1);
         private final ConfigWatcher<Limits> limits;
 
-        Reports(ConfigWatchers watchers) throws InterruptedException {
+        private final CurrentLease current;
+
+        Reports(ConfigWatchers watchers, CurrentLease current) throws InterruptedException {
+            this.current = current;
             limits = watchers.watch("limits", Limits.class);
         }
 
         @Scheduled(fixedDelay = 50)
         @LeaderOnly("reports")
-        void lead(Lease lease) {
-            lease.ensureHeld();
+        void lead() {
+            current.leadership().ensureHeld();
             led.countDown();
         }
 

@@ -2,6 +2,7 @@ package io.quorate.spring.internal.calls;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.OwnershipLostException;
@@ -227,11 +228,11 @@ final class LeasedTransactionsTest {
     }
 
     @Test
-    void entityManagerOfAnotherProviderIsRefused() {
+    void entityManagerOfAnotherProviderIsAccepted() {
         EntityManager other = ProxyFactory.getProxy(EntityManager.class, (MethodInterceptor) call -> "no Session");
         TransactionSynchronizationManager.bindResource(this, new EntityManagerHolder(other));
         try {
-            assertThatThrownBy(() -> accounts.plain(null)).hasMessageContaining("only those of Hibernate");
+            assertThatNoException().isThrownBy(() -> accounts.plain(null));
         } finally {
             TransactionSynchronizationManager.unbindResource(this);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.ulisesbocchio.jasyptspringbootstarter.JasyptSpringBootAutoConfiguration;
+import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.embedded.testing.TestEnsemble;
@@ -282,6 +283,35 @@ final class AnnotatedTransactionsTest {
         reading.setReadOnly(true);
         accounts.locked(() -> reading.executeWithoutResult(
                 status -> APPLICATION.getBean(JdbcTemplate.class).execute("select 1")));
+    }
+
+    @Test
+    void transactionThatTheServerHoldsReadOnlyNeedsNoFence() {
+        JdbcTemplate jdbc = APPLICATION.getBean(JdbcTemplate.class);
+        // After one commit, the fence knows the database of the pool.
+        accounts.inOwnTransaction(() -> {});
+        accounts.inOwnTransaction(() -> jdbc.execute("set transaction read only; select 1"));
+
+        SERVER.administer("create role reader login; alter role reader set default_transaction_read_only = on");
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(SERVER.jdbcUrl());
+            pool.setReadOnly(true);
+            for (DataSource reading : List.of(pool, PostgresServer.dataSource(SERVER.port(), "shop", "reader"))) {
+                accounts.locked(() -> templateOf(reading)
+                        .executeWithoutResult(status -> new JdbcTemplate(reading).execute("select 1")));
+            }
+        }
+    }
+
+    @Test
+    void transactionThatBecomesReadOnlyAfterAWriteDoesNotCommit() {
+        assertThatThrownBy(() -> accounts.inOwnTransaction(() -> {
+                    writeAndLose();
+                    APPLICATION.getBean(JdbcTemplate.class).execute("set transaction read only");
+                }))
+                .isInstanceOf(RuntimeException.class);
+
+        assertThat(balance()).isEqualTo("0");
     }
 
     @Test

@@ -10,7 +10,7 @@ import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
-import jakarta.persistence.LockModeType;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Select;
 import org.junit.jupiter.api.AfterAll;
@@ -26,7 +26,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The reads before a lock that {@link JpaDifferentialTest} does not generate, and the ways out of a refusal. */
+/** The reads before a lock that {@link JpaDifferentialTest} does not generate, and four ordinary programs. */
 @Gate
 final class EarlierReadsTest {
 
@@ -75,91 +75,56 @@ final class EarlierReadsTest {
     }
 
     @Test
-    void refusalNamesTheEntityAndWaysOutThatWork() {
-        JpaRun.inView(factory, () -> {
-            wallet();
-            addTenElsewhere();
-            assertRefused(
-                    () -> locks.lockedTransaction(0, () -> wallet().amount++),
-                    "Locks.lockedTransaction",
-                    Wallet.class.getName(),
-                    "EntityManager.refresh");
+    void orderThatAControllerHasReadIsChargedOnce() {
+        AtomicInteger charges = new AtomicInteger();
 
-            wallet();
-            addTenElsewhere();
-            locks.lockedTransaction(0, () -> {
-                entities.refresh(wallet());
-                wallet().amount++;
+        for (int request = 0; request < 3; request++) {
+            JpaRun.inView(factory, () -> {
+                assertThat(wallet()).isNotNull();
+                locks.lockedTransaction(0, () -> {
+                    if (wallet().amount == 0) {
+                        wallet().amount = charges.incrementAndGet();
+                    }
+                });
             });
-        });
-        assertAmount(21);
-    }
-
-    @Test
-    void callerCannotCommitAfterItHasCaughtTheRefusal() {
-        Runnable changes = () -> wallet().amount++;
-        Runnable changesAndFails = () -> {
-            changes.run();
-            throw new IllegalStateException("hides the refusal");
-        };
-        for (Runnable work : new Runnable[] {changes, changesAndFails}) {
-            assertRefused(
-                    () -> transaction.executeWithoutResult(status -> {
-                        wallet();
-                        assertThatThrownBy(() -> locks.locked(0, work));
-                    }),
-                    "read before the lock");
         }
-        assertAmount(0);
-    }
 
-    @Test
-    void laterTransactionDoesNotWriteARefusedChange() {
-        JpaRun.inView(factory, () -> {
-            wallet();
-            assertRefused(() -> locks.locked(0, () -> wallet().amount++), "read before the lock");
-            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {}))
-                    .hasStackTraceContaining("read before the lock");
-            assertAmount(0);
-
-            entities.clear();
-            locks.lockedTransaction(0, () -> wallet().amount++);
-        });
+        assertThat(charges).hasValue(1);
         assertAmount(1);
     }
 
     @Test
-    void changeThatKeepsTheHashCodeIsRefused() {
-        SERVER.query("update wallet set seats = '{1, 4}'");
+    void twoCallsOfOneRequestChangeTheSameRow() {
         JpaRun.inView(factory, () -> {
-            wallet();
-            assertRefused(() -> locks.lockedTransaction(0, () -> wallet().seats.add(0)), "read before the lock");
+            locks.lockedTransaction(0, () -> wallet().amount++);
+            locks.lockedTransaction(0, () -> wallet().amount++);
         });
+
+        assertAmount(2);
     }
 
     @Test
-    void collectionThatIsLoadedUnderTheLockMayChange() {
+    void newRowChangesUnderItsLock() {
+        Wallet saved = Wallet.withBonus();
+
         JpaRun.inView(factory, () -> {
-            Wallet wallet = wallet();
-            SERVER.query("insert into wallet_tags values (1, 'rival')");
-            locks.lockedTransaction(0, () -> {
-                wallet.tags.add("own");
-                entities.flush();
-                wallet.tags.add("own");
-            });
+            transaction.executeWithoutResult(status -> entities.persist(saved));
+            locks.lockedTransaction(saved.id, () -> entities.find(Wallet.class, saved.id).amount = 5);
         });
-        assertThat(SERVER.query("select count(*) from wallet_tags")).isEqualTo("3");
+
+        assertThat(SERVER.query("select sum(amount) from wallet")).isEqualTo("5");
     }
 
     @Test
-    void rowThatTheTransactionHasLockedOrInsertedMayChange() {
+    void transactionLocksEachRowThatItHasListed() {
         transaction.executeWithoutResult(status -> {
-            Wallet locked = entities.find(Wallet.class, 1, LockModeType.PESSIMISTIC_WRITE);
-            Wallet inserted = Wallet.withBonus();
-            entities.persist(inserted);
-            locks.lockedTransaction(0, () -> locked.amount = inserted.amount = 5);
+            for (Wallet wallet :
+                    entities.createQuery("from wallet", Wallet.class).getResultList()) {
+                locks.lockedTransaction(wallet.id, () -> wallet.amount++);
+            }
         });
-        assertThat(SERVER.query("select sum(amount) from wallet")).isEqualTo("10");
+
+        assertThat(SERVER.query("select sum(amount) from wallet")).isEqualTo("2");
     }
 
     @Test

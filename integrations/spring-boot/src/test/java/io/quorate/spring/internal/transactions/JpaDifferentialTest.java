@@ -9,6 +9,7 @@ import io.quorate.support.Seeds;
 import io.quorate.support.postgres.PostgresServer;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -25,15 +26,12 @@ import org.springframework.transaction.annotation.Transactional;
  * Runs generated requests twice, with Quorate's locks and with a lock inside the JVM. Both runs must read the same
  * values, use as many statements and connections, end alike, and leave the same rows.
  *
- * <p>One difference is intended. If a {@link Locked} method changes an entity without a version that was read before
- * the lock, Quorate may refuse the call and roll back. It must do so if a rival's update would be lost.
+ * <p>No difference is intended.
  *
  * <p>{@code -Drequests=10000} sets the number of requests, and {@code QUORATE_SEED} the first seed.
  */
 @Gate
 final class JpaDifferentialTest {
-
-    private static final int NEVER = -1;
 
     static class Control {
         @Transactional
@@ -100,30 +98,15 @@ final class JpaDifferentialTest {
             int requests = Integer.getInteger("requests", Seeds.count(1_600));
             for (long seed = Seeds.first(); seed < Seeds.first() + requests; seed++) {
                 JpaRequest request = JpaRequest.generate(seed);
-                JpaRun run = new JpaRun(factory, rival, withQuorate(application), NEVER).execute(request);
-                // After a refusal, the rows must be as if the application had thrown at that step.
-                int failAfter = run.outcome.equals("refused") ? run.trace.size() : NEVER;
-                JpaRun control = new JpaRun(factory, rival, withJvmLock(application), failAfter).execute(request);
-                compare(run, control, "seed " + seed + ", " + request);
-                outcomes.merge(run.outcome + (run.changedStaleRead() ? " with a stale read" : ""), 1, Integer::sum);
+                JpaRun run = new JpaRun(factory, rival, withQuorate(application)).execute(request);
+                JpaRun control = new JpaRun(factory, rival, withJvmLock(application)).execute(request);
+                assertThat(List.of(run.outcome, run.trace, run.rows))
+                        .as("seed %d, %s", seed, request)
+                        .isEqualTo(List.of(control.outcome, control.trace, control.rows));
+                outcomes.merge(run.outcome, 1, Integer::sum);
             }
             System.out.println(outcomes);
-            assertThat(outcomes).containsKeys("success", "refused", "refused with a stale read");
-        }
-    }
-
-    private static void compare(JpaRun run, JpaRun control, String request) {
-        assertThat(run.trace).as(request).isEqualTo(control.trace);
-        assertThat(run.rows).as(request).isEqualTo(control.rows);
-        if (run.outcome.equals("refused")) {
-            assertThat(run.changedEarlierRead)
-                    .as("a reason to refuse " + request)
-                    .isTrue();
-        } else {
-            assertThat(run.outcome).as(request).isEqualTo(control.outcome);
-        }
-        if (run.changedStaleRead()) {
-            assertThat(run.outcome).as("a lost update in " + request).isNotEqualTo("success");
+            assertThat(outcomes).containsKeys("success", "ObjectOptimisticLockingFailureException");
         }
     }
 
@@ -147,15 +130,14 @@ final class JpaDifferentialTest {
                 case LOCKED_TRANSACTION -> locks.lockedTransaction(name, body);
                 case LOCKED_NEW_TRANSACTION -> locks.lockedNewTransaction(name, body);
                 case LOCKED -> locks.locked(name, body);
-                default -> byHand(application.getBean(Quorate.class), body);
+                default -> byHand(application.getBean(Quorate.class), name, body);
             }
         };
     }
 
-    /** Takes a new name, because the lock is not re-entrant. */
-    private static void byHand(Quorate quorate, Runnable body) {
+    private static void byHand(Quorate quorate, int name, Runnable body) {
         try {
-            quorate.lock("by hand/" + JpaRows.CLOCK.incrementAndGet()).run(lease -> body.run());
+            quorate.lock("rows/" + name).run(lease -> body.run());
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

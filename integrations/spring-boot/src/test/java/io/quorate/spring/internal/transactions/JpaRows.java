@@ -15,26 +15,18 @@ import jakarta.persistence.MapsId;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.OrderBy;
-import jakarta.persistence.PostLoad;
-import jakarta.persistence.PostUpdate;
-import jakarta.persistence.PrePersist;
 import jakarta.persistence.PreUpdate;
-import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
 
 /** The entities of the tests of JPA. */
 final class JpaRows {
-
-    /** Orders loads, writes, locks and the rival's commits. Static, because Hibernate creates the entities. */
-    static final AtomicLong CLOCK = new AtomicLong();
 
     /** Leaves two wallets, each with a line and a bonus, and two ledgers. */
     static final String RESET = """
@@ -55,26 +47,9 @@ final class JpaRows {
         /** A flush changes this column, as it changes the time of an audited entity. */
         int updates;
 
-        @Transient
-        long loadedAt;
-
-        @Transient
-        long writtenAt;
-
-        @PostLoad
-        @PrePersist
-        void loaded() {
-            loadedAt = CLOCK.incrementAndGet();
-        }
-
         @PreUpdate
         void audit() {
             updates++;
-        }
-
-        @PostUpdate
-        void written() {
-            writtenAt = CLOCK.incrementAndGet();
         }
     }
 

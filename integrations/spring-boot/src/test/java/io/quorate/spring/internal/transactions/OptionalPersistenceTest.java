@@ -3,10 +3,7 @@ package io.quorate.spring.internal.transactions;
 import static org.springframework.test.util.ReflectionTestUtils.invokeMethod;
 
 import java.lang.reflect.Method;
-import org.aopalliance.intercept.Joinpoint;
-import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
-import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.core.OverridingClassLoader;
@@ -29,13 +26,10 @@ final class OptionalPersistenceTest {
                 }
             };
             Object reads = BeanUtils.instantiateClass(starter.loadClass(EarlierReads.class.getName()));
-            MethodInterceptor returnsNull = call -> null;
             Method method = Object.class.getMethod("toString");
 
             invokeMethod(reads, "requireNoSnapshot", method);
-            invokeMethod(reads, "beforeLock", method);
-            invokeMethod(reads, "beforeCommit");
-            invokeMethod(reads, "guard", method, null, ProxyFactory.getProxy(Joinpoint.class, returnsNull));
+            invokeMethod(reads, "clearCaches");
         }
     }
 }

@@ -1,0 +1,124 @@
+package io.quorate.spring.internal.transactions;
+
+import io.quorate.internal.EscapingLogger;
+import io.quorate.spring.Locked;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.PersistenceException;
+import jakarta.persistence.metamodel.EntityType;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.slf4j.Logger;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Warns at startup of entities that a {@link Locked} method may get from before its lock: from the request's
+ * persistence context with open-in-view, or from Hibernate's second-level cache. Without a version, a change of such an
+ * entity overwrites the work of the previous holder.
+ *
+ * <p>Loaded only if the application has JPA.
+ */
+public final class StaleEntityWarning {
+
+    private static final Logger log = EscapingLogger.of(StaleEntityWarning.class);
+
+    private static final int MAX_NAMES = 20;
+
+    /** These need Spring's web module, which is optional. */
+    private static final List<String> OPEN_IN_VIEW = List.of(
+            "org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor",
+            "org.springframework.orm.jpa.support.OpenEntityManagerInViewFilter");
+
+    private StaleEntityWarning() {}
+
+    /** Logs at most one warning. Call it when the singletons exist. */
+    public static void logFor(ListableBeanFactory beans) {
+        boolean isOpenInView = OPEN_IN_VIEW.stream().anyMatch(name -> hasBean(beans, name));
+        boolean isCached = false;
+        SortedSet<String> names = new TreeSet<>();
+        for (EntityManagerFactory factory :
+                beans.getBeansOfType(EntityManagerFactory.class, false, true).values()) {
+            Set<Class<?>> cached = Set.of();
+            Set<Class<?>> immutable = Set.of();
+            if (Transactions.isPresent("org.hibernate.SessionFactory")) {
+                cached = HibernateEntities.matching(factory, HibernateEntities.CACHED);
+                immutable = HibernateEntities.matching(factory, HibernateEntities.IMMUTABLE);
+            }
+            for (EntityType<?> entity : factory.getMetamodel().getEntities()) {
+                Class<?> type = entity.getJavaType();
+                if (!entity.hasVersionAttribute()
+                        && !immutable.contains(type)
+                        && (isOpenInView || cached.contains(type))) {
+                    names.add(entity.getName());
+                    isCached |= cached.contains(type);
+                }
+            }
+        }
+        if (!names.isEmpty()) {
+            warn(names, isOpenInView, isCached);
+        }
+    }
+
+    private static void warn(SortedSet<String> names, boolean isOpenInView, boolean isCached) {
+        List<String> sources = new ArrayList<>();
+        List<String> remedies = new ArrayList<>();
+        if (isOpenInView) {
+            sources.add("open-in-view");
+            remedies.add("set spring.jpa.open-in-view=false");
+        }
+        if (isCached) {
+            sources.add("Hibernate's second-level cache");
+            remedies.add("keep them out of that cache");
+        }
+        log.warn(
+                "With {}, a @Locked method can get an entity from before its lock, and overwrite another holder's"
+                        + " change. These entities have no @Version: {}{}. Give them a @Version, or call"
+                        + " EntityManager.refresh under the lock, or {}. To silence this warning, set"
+                        + " quorate.warn-of-stale-entities=false",
+                String.join(" and ", sources),
+                String.join(", ", names.stream().limit(MAX_NAMES).toList()),
+                names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "",
+                String.join(" and ", remedies));
+    }
+
+    private static boolean hasBean(ListableBeanFactory beans, String className) {
+        return Transactions.isPresent(className)
+                && beans.getBeanNamesForType(
+                                        ClassUtils.resolveClassName(
+                                                className, StaleEntityWarning.class.getClassLoader()),
+                                        false,
+                                        false)
+                                .length
+                        > 0;
+    }
+
+    /** A class of its own, because Hibernate is optional. */
+    private static final class HibernateEntities {
+
+        static final Predicate<EntityPersister> CACHED = EntityPersister::canReadFromCache;
+        static final Predicate<EntityPersister> IMMUTABLE = entity -> !entity.isMutable();
+
+        static Set<Class<?>> matching(EntityManagerFactory factory, Predicate<EntityPersister> condition) {
+            Set<Class<?>> found = new HashSet<>();
+            try {
+                factory.unwrap(SessionFactoryImplementor.class)
+                        .getMappingMetamodel()
+                        .forEachEntityDescriptor(entity -> {
+                            if (condition.test(entity)) {
+                                found.add(entity.getMappedClass());
+                            }
+                        });
+            } catch (PersistenceException otherProvider) {
+                return Set.of();
+            }
+            return found;
+        }
+    }
+}
