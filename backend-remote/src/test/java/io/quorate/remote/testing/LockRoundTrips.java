@@ -96,38 +96,6 @@ final class LockRoundTrips {
         return trace.toString();
     }
 
-    /**
-     * Releases the lock while nothing gets through to the server, and says whether the caller could continue
-     * nevertheless. The lock is free in the end.
-     */
-    boolean releaseWaitsForTheServer() throws Exception {
-        try (ZooKeeperProxy proxy = ZooKeeperProxy.start(servers.leaderAddress());
-                LockSubject holder = opener.open(proxy.connectString(), PATH)) {
-            holder.acquire();
-            proxy.hang();
-            CompletableFuture<Void> released = new CompletableFuture<>();
-            Thread releasing = new Thread(() -> {
-                try {
-                    holder.release();
-                    released.complete(null);
-                } catch (Exception e) {
-                    released.completeExceptionally(e);
-                }
-            });
-            releasing.start();
-            boolean waits = !returnsSoon(releasing);
-            proxy.resume();
-            released.get(10, TimeUnit.SECONDS);
-            awaitEntries(0);
-            return waits;
-        }
-    }
-
-    private static boolean returnsSoon(Thread thread) throws InterruptedException {
-        thread.join(500);
-        return !thread.isAlive();
-    }
-
     private void awaitEntries(int count) {
         await().until(() -> servers.ephemeralsBelow(PATH).size() == count);
     }

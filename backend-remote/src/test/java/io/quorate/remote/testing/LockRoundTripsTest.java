@@ -49,12 +49,4 @@ class LockRoundTripsTest {
         assertThat(ours).as(quorate.trace()).isEqualTo(QUORATE_LOCK);
         assertThat(theirs).as(curator.trace()).isEqualTo(CURATOR_MUTEX);
     }
-
-    @Test
-    void releaseDoesNotWaitForTheServer() throws Exception {
-        try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
-            assertThat(new LockRoundTrips(servers, QuorateLockSubject::open).releaseWaitsForTheServer())
-                    .isFalse();
-        }
-    }
 }

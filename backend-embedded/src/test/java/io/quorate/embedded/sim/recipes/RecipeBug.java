@@ -150,7 +150,10 @@ public enum RecipeBug {
     NEXT_TERM_DOES_NOT_WAIT_FOR_THE_TASK(
             Source.ELECTION, "if (!run.isTermOver || !run.isTaskOver) {", "if (!run.isTermOver || current != run) {"),
     /** A task that ignores its stop signal keeps its term. */
-    HANGING_TASK_KEEPS_ITS_TERM(Source.ELECTION, "if (!run.isTaskOver) {", "if (isLeaving && !run.isTaskOver) {"),
+    HANGING_TASK_KEEPS_ITS_TERM(
+            Source.ELECTION,
+            "if (run.isTaskOver || run.isOverdue) {",
+            "if (!isLeaving || run.isTaskOver || run.isOverdue) {"),
     /** An election competes only once. */
     ELECTION_DOES_NOT_STAND_AGAIN(Source.ELECTION, "enterAgain(run, backsOff ? pauses.next() : firstDelay);", ""),
 
