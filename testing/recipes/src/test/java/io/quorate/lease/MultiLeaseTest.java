@@ -12,7 +12,6 @@ import io.quorate.spi.Ticket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 final class MultiLeaseTest {
@@ -91,7 +90,7 @@ final class MultiLeaseTest {
                 ticket,
                 Lease.SuspensionPolicy.UNTIL_DEADLINE,
                 callbacks::add,
-                Supplier::get,
+                ScriptedQueues::withoutWaiting,
                 cause -> {});
     }
 }

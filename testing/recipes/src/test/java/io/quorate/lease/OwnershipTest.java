@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +52,7 @@ final class OwnershipTest {
                 ticket,
                 SuspensionPolicy.UNTIL_DEADLINE,
                 Runnable::run,
-                Supplier::get,
+                ScriptedQueues::withoutWaiting,
                 cause -> {});
         session.eventLoop().execute(() -> ownership.start(() -> {}, () -> {}));
         fixture.eventually(() -> timers == 1, "the deadline is awaited");
@@ -212,7 +211,8 @@ final class OwnershipTest {
 
     private static Ownership owned(ScriptedSession session, SuspensionPolicy policy) {
         Ticket ticket = new Ticket(QUEUE, ScriptedSession.place(QUEUE, 0), 100, ScriptedSession.ID, List.of());
-        return new Ownership("a lock", session, ticket, policy, Runnable::run, Supplier::get, cause -> {});
+        return new Ownership(
+                "a lock", session, ticket, policy, Runnable::run, ScriptedQueues::withoutWaiting, cause -> {});
     }
 
     /** Returns the session with a scheduler that counts its open timers. */

@@ -24,7 +24,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -248,7 +247,7 @@ final class RunTest extends ModelClients {
                 ticket,
                 Lease.SuspensionPolicy.UNTIL_DEADLINE,
                 Runnable::run,
-                Supplier::get,
+                ScriptedQueues::withoutWaiting,
                 cause -> {});
 
         RecipeContext context = open("a").context();

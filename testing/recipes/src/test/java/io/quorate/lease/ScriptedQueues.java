@@ -12,6 +12,7 @@ import io.quorate.spi.Ticket;
 import io.quorate.spi.WatchBatch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -59,7 +60,7 @@ abstract class ScriptedQueues {
                     granted,
                     SuspensionPolicy.UNTIL_DEADLINE,
                     Runnable::run,
-                    Supplier::get,
+                    ScriptedQueues::withoutWaiting,
                     cause -> {});
             owned.add(ownership);
             return ownership;
@@ -137,5 +138,10 @@ abstract class ScriptedQueues {
     void sweepTwice() {
         session.runTimers();
         session.runTimers();
+    }
+
+    /** Begins a release, which the script answers later. */
+    static void withoutWaiting(Supplier<CompletableFuture<Void>> release) {
+        var unused = release.get();
     }
 }
