@@ -21,22 +21,35 @@ public final class RolloutHealth {
         if (context.getBeanNamesForType(ConfigHealthCheck.class, true, false).length == 0) {
             return Optional.empty();
         }
-        ShutdownListener shutdown = new ShutdownListener(context);
-        context.addApplicationListener(shutdown);
         return Optional.of(() -> {
             try {
-                List<String> problems = hasStarted(context) && !shutdown.hasBegun()
+                List<String> problems = hasStarted(context) && !isStopping(context)
                         ? context.getBean(ConfigHealthCheck.class).problems()
                         : List.of(ConfigWatcher.STARTING);
                 // A shutdown may have begun during the check.
-                return shutdown.hasBegun() ? List.of(ConfigWatcher.STOPPING) : problems;
+                return isStopping(context) ? List.of(ConfigWatcher.STOPPING) : problems;
             } catch (RuntimeException e) {
-                if (shutdown.hasBegun()) {
+                if (isStopping(context)) {
                     return List.of(ConfigWatcher.STOPPING);
                 }
                 throw e;
             }
         });
+    }
+
+    /**
+     * A web application refuses traffic first, and counts as closed only when all listeners of that event have
+     * returned. An application that is unwell publishes the same event. So until then, only the JVM can tell the two
+     * apart.
+     */
+    private static boolean isStopping(ConfigurableApplicationContext context) {
+        try {
+            // This thread is no hook, so the call changes nothing. It throws once the JVM has begun to shut down.
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+            return context.isClosed();
+        } catch (IllegalStateException shutdownInProgress) {
+            return true;
+        }
     }
 
     /** Spring Boot reports an application as not ready until its runners have returned. */

@@ -14,6 +14,9 @@ import io.quorate.spring.ConfigWatchers;
 import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import io.quorate.spring.internal.imports.ImportFixture;
 import io.quorate.support.Gate;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +31,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
@@ -160,10 +164,9 @@ final class RolloutHealthTest extends ImportFixture {
         rollout.cancel(false);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @Test
     @Gate
-    void instanceIsReplacedWhileItShutsDown(boolean refusesTrafficFirst) {
+    void instanceIsReplacedWhileItShutsDown() {
         ConfigurableApplicationContext first = startOrders("a", "--other=1");
         startOrders("b", "--other=1");
         await().atMost(LIMIT).until(() -> prices.status().instances().size() == 2);
@@ -171,18 +174,14 @@ final class RolloutHealthTest extends ImportFixture {
         awaitCanary("a");
         Orders orders = first.getBean(Orders.class);
         CompletableFuture<Boolean> replaced = new CompletableFuture<>();
-        Class<?> slow = refusesTrafficFirst ? AvailabilityChangeEvent.class : ContextClosedEvent.class;
         first.addApplicationListener(event -> {
-            if (slow.isInstance(event)) {
+            if (event instanceof ContextClosedEvent) {
                 orders.isRefusing = true;
                 awaitCanary("b");
                 replaced.complete(true);
             }
         });
 
-        if (refusesTrafficFirst) {
-            doClose(first);
-        }
         first.close();
 
         assertThat(replaced).isDone();
@@ -190,9 +189,34 @@ final class RolloutHealthTest extends ImportFixture {
         rollout.cancel(false);
     }
 
-    /** Begins to close as the context of a web application does. */
-    private static void doClose(ConfigurableApplicationContext context) {
-        AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+    /** Refuses traffic while it runs, and again in a shutdown hook, as a web application does before it closes. */
+    static final class RefusingProcess {
+        public static void main(String[] arguments) {
+            GenericApplicationContext context = new GenericApplicationContext();
+            context.registerBean(ConfigHealthCheck.class, () -> () -> List.of("refuses traffic"));
+            context.refresh();
+            ConfigHealthCheck check = RolloutHealth.checkOf(context).orElseThrow();
+            Runnable refuse = () -> {
+                AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+                System.out.println(check.problems());
+            };
+            refuse.run();
+            Runtime.getRuntime().addShutdownHook(new Thread(refuse));
+            System.exit(0);
+        }
+    }
+
+    @Test
+    @Gate
+    void refusingTrafficIsAShutdownOnlyIfTheJvmExits() throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process process = new ProcessBuilder(
+                        java, "-cp", System.getProperty("java.class.path"), RefusingProcess.class.getName())
+                .redirectErrorStream(true)
+                .start();
+
+        assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines())
+                .containsSubsequence("[refuses traffic]", "[" + ConfigWatcher.STOPPING + "]");
     }
 
     @Test
