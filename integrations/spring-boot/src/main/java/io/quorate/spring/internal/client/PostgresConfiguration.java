@@ -11,8 +11,8 @@ import io.quorate.spring.QuorateDataSource;
 import io.quorate.spring.TransactionFence;
 import io.quorate.spring.internal.client.QuorateProperties.Start;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
@@ -71,9 +71,8 @@ public class PostgresConfiguration {
                     null);
         }
         Backend backend = PostgresBackend.create(dataSource, optionsOf(properties.postgres()));
-        // A lazy start must not wait for a server that is down.
-        boolean trustsUrl =
-                properties.start() == Start.LAZILY && backend.address().startsWith("postgresql://");
+        // A pool may wait forever for a silent server. The backend has a timeout, and a lazy start does not wait.
+        boolean trustsUrl = backend.address().startsWith("postgresql://");
         Optional<OtherDatabase> other = trustsUrl ? Optional.empty() : OtherDatabase.of(dataSource);
         if (other.isPresent()) {
             backend.close();
@@ -145,11 +144,9 @@ public class PostgresConfiguration {
     public static final class WithoutBeans {
 
         /** Creates no schema, because Flyway or Liquibase may do so, or the application may use another backend. */
-        public static Backend backend(List<String> urlUserAndPassword, QuorateProperties properties)
+        public static Backend backend(String url, Properties driverProperties, QuorateProperties properties)
                 throws SQLException {
-            DriverManagerDataSource dataSource = new DriverManagerDataSource(urlUserAndPassword.get(0));
-            Optional.of(urlUserAndPassword.get(1)).filter(StringUtils::hasText).ifPresent(dataSource::setUsername);
-            Optional.of(urlUserAndPassword.get(2)).filter(StringUtils::hasText).ifPresent(dataSource::setPassword);
+            DriverManagerDataSource dataSource = new DriverManagerDataSource(url, driverProperties);
             if (properties.start() == Start.WAIT) {
                 // Fails at once, as a pool does. A test may get its database from a bean.
                 dataSource.getConnection().close();

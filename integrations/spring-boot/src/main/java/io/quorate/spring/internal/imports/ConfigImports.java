@@ -284,7 +284,8 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
                         "The import " + codec.location() + " cannot set " + String.join(", ", missed)
                                 + ": Spring has used another value before Quorate had a valid revision.",
                         "Override each key with an environment variable, or remove it from the configuration. No import"
-                                + " can set the backend's own connection, spring.config.* or spring.profiles.*. "
+                                + " can set the backend's own connection, spring.config.*, spring.profiles.*, or a key"
+                                + " that another import's location or an EnvironmentPostProcessor reads. "
                                 + watcher.rejection()
                                         .map(any -> "Roll back the invalid revision.")
                                         .orElse(start.advice()),

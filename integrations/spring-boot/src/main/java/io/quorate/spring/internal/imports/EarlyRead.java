@@ -33,19 +33,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.aot.AbstractAotProcessor;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Reads a {@code quorate:} import before any bean exists, so that conditions see its values. It runs on the starting
- * thread, with a client that it closes at once. It needs {@code quorate.uri}, or a PostgreSQL in
- * {@code spring.datasource.url}. The properties that it needs to connect are <i>fixed</i>: no import can set them.
+ * Reads a {@code quorate:} import before any bean exists, so that conditions see its values. It runs once, on the
+ * starting thread, with a client that it closes at once. It needs {@code quorate.uri}, or a PostgreSQL in
+ * {@code spring.datasource.url}. The properties that it needs to connect are <i>fixed</i>: no import can set them. So
+ * are those that Spring has read before, to find its files or in an environment post-processor.
  *
  * <p>If it gets no values, the startup continues: {@link ConfigImports} reads them with the client bean, and fails if
  * Spring has used one of their keys by then.
@@ -57,38 +57,30 @@ final class EarlyRead {
 
     private final ImportMarker marker;
     private final ConfigurableEnvironment environment;
-    private final ConfigurableEnvironment withoutImports;
 
-    /** The names that Spring Boot has read to find its files and profiles, and those that the connection needs. */
-    private final Set<String> beforeImport;
-
+    /** The names that Spring has read before the import, and those that the connection needs. */
     private final Set<ConfigurationPropertyName> fixed = new HashSet<>();
-
-    /** All that the connection depends on. The import is read again if a later file changes any of it. */
-    private final List<Object> settings;
 
     private Optional<QuorateProperties> properties = Optional.empty();
 
-    /** The URL, user and password of the data source; empty unless that is the backend. */
-    private List<String> database = List.of();
+    /** Empty unless the data source is the backend. */
+    private Optional<EarlyDatabase> database = Optional.empty();
 
     /** The backend and namespace that this read has tried; empty if it has tried none. */
     private String address = "";
 
-    private String advice = "Quorate can load an import earlier only if quorate.uri or spring.datasource.url names the"
-            + " backend that the application uses.";
+    private String advice = "Quorate can load an import earlier only if a SpringApplication starts the context, and"
+            + " quorate.uri or spring.datasource.url names the backend that the application uses.";
     private Optional<ConfigSnapshot<Imported>> snapshot = Optional.empty();
     private boolean isNewest;
+    private boolean hasFailed;
 
-    /**
-     * Reads the settings of the connection, but does not connect. {@code earlier} is the previous read of this import,
-     * if Spring Boot has loaded more files since.
-     */
-    EarlyRead(ImportMarker marker, ConfigurableEnvironment environment, @Nullable EarlyRead earlier) {
+    /** Reads the settings of the connection, but does not connect. */
+    EarlyRead(ImportMarker marker, ConfigurableEnvironment environment) {
         this.marker = marker;
         this.environment = environment;
-        this.beforeImport = earlier == null ? Set.copyOf(marker.lookups()) : earlier.beforeImport;
-        this.withoutImports =
+        Set<String> beforeImport = Set.copyOf(marker.lookups());
+        ConfigurableEnvironment withoutImports =
                 RecordingSource.copy(environment, marker.location().toString(), Map.of());
         // Each name that the binder looks up below becomes fixed, together with all names under it.
         Set<String> names = new HashSet<>(FIXED);
@@ -100,11 +92,12 @@ final class EarlyRead {
             if (bound.enabled() && MemberSettings.anyName(withoutImports).isEmpty()) {
                 properties = Optional.of(bound);
             }
-            if (properties.isPresent() && !StringUtils.hasText(bound.uri()) && hasPostgres()) {
-                database = Stream.of("url", "username", "password")
-                        .map(name -> binder.bind("spring.datasource." + name, String.class)
-                                .orElse(""))
-                        .toList();
+            if (properties.isPresent()
+                    && !StringUtils.hasText(bound.uri())
+                    && EarlyDatabase.of(Binder.get(withoutImports), bound.operationTimeout())
+                            .isPresent()) {
+                // Only now do the names count as fixed. An import may set a database that is not the backend.
+                database = EarlyDatabase.of(binder, bound.operationTimeout());
                 names.add("spring.datasource");
             }
         } catch (RuntimeException e) {
@@ -115,19 +108,6 @@ final class EarlyRead {
         Stream.concat(names.stream(), beforeImport.stream())
                 .filter(name -> !name.equals("quorate"))
                 .forEach(name -> fixed.add(RecordingSource.canonical(name)));
-        this.settings = List.of(properties, database, withoutImports.resolvePlaceholders("${encrypt.key:}"));
-    }
-
-    private boolean hasPostgres() {
-        return Stream.of("io.quorate.postgres.PostgresBackend", "org.springframework.jdbc.core.JdbcTemplate")
-                        .allMatch(name -> ClassUtils.isPresent(name, EarlyRead.class.getClassLoader()))
-                && withoutImports
-                        .resolvePlaceholders("${spring.datasource.url:}")
-                        .contains(":postgresql:");
-    }
-
-    boolean hasSettingsOf(EarlyRead other) {
-        return settings.equals(other.settings);
     }
 
     /** Returns whether no import can set a property, because loading the import depends on it. */
@@ -144,6 +124,11 @@ final class EarlyRead {
     /** Returns the revision that was read, unless a newer one was refused. */
     Optional<ConfigSnapshot<Imported>> newest() {
         return snapshot.filter(any -> isNewest);
+    }
+
+    /** Returns whether this read has tried to get the values, and has failed. */
+    boolean hasFailed() {
+        return hasFailed;
     }
 
     /** Returns a sentence that says why the values were missing, or came from another backend. */
@@ -164,7 +149,13 @@ final class EarlyRead {
             } catch (IOException | SQLException | RuntimeException e) {
                 // Only Quorate's own messages are free of passwords.
                 advice = "The first attempt to load the import failed with "
-                        + (e instanceof QuorateException ? e : e.getClass().getName()) + ".";
+                        + (e instanceof QuorateException
+                                ? e
+                                : NestedExceptionUtils.getMostSpecificCause(e)
+                                        .getClass()
+                                        .getName())
+                        + ".";
+                hasFailed = true;
             }
         }
         return snapshot.map(read -> read.value().properties()).orElseGet(Map::of);
@@ -173,7 +164,10 @@ final class EarlyRead {
     /** The client bean would fail on such a setting, but could not say why. */
     private void requireNoOpenPlaceholder() {
         String connection = properties
-                .map(client -> client.uri() + client.namespace() + database)
+                .map(client -> client.uri()
+                        + client.namespace()
+                        + database.map(jdbc -> jdbc.url() + jdbc.driverProperties())
+                                .orElse(""))
                 .orElse("");
         for (String name : Lookups.placeholdersIn(connection)) {
             if (marker.location().allows(RecordingSource.canonical(name))) {
@@ -201,7 +195,10 @@ final class EarlyRead {
         Optional.ofNullable(client.namespace()).map(Key::of).ifPresent(builder::namespace);
         try (Backend backend = hasUri
                         ? Backends.create(String.valueOf(uri))
-                        : PostgresConfiguration.WithoutBeans.backend(database, client);
+                        : PostgresConfiguration.WithoutBeans.backend(
+                                database.orElseThrow().url(),
+                                database.orElseThrow().driverProperties(),
+                                client);
                 Quorate quorate = open(builder, backend, client.start())) {
             address = quorate.context().backendAddress();
             read(quorate, client);

@@ -1,11 +1,10 @@
 package io.quorate.spring.internal.imports;
 
+import io.quorate.internal.EscapingLogger;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
@@ -13,28 +12,18 @@ import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.ConfigDataResource;
-import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
-import org.springframework.boot.context.properties.bind.BindContext;
-import org.springframework.boot.context.properties.bind.BindHandler;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
-import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.PropertySource;
 
 /**
- * Loads each {@code quorate:} import as config data, in two steps. The first takes the place that a file would have
- * among the property sources. The second reads the values, once Spring Boot knows the profiles.
+ * Gives each {@code quorate:} import the place that a file would have among the property sources. It does not connect,
+ * because a file that Spring Boot loads later may still change the host. {@link AfterAllFiles} reads the values.
  */
-final class ImportLoader implements ConfigDataLocationResolver<ImportLoader.Step>, ConfigDataLoader<ImportLoader.Step> {
-
-    private static final String SPRING_CLOUD_REFRESH = "org.springframework.cloud.context.refresh.";
-
-    private final Map<ImportLocation, ImportMarker> markers = new HashMap<>();
+final class ImportLoader
+        implements ConfigDataLocationResolver<ImportLoader.Resource>, ConfigDataLoader<ImportLoader.Resource> {
 
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
@@ -42,99 +31,66 @@ final class ImportLoader implements ConfigDataLocationResolver<ImportLoader.Step
     }
 
     @Override
-    public List<Step> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return steps(location, null);
-    }
-
-    @Override
-    public List<Step> resolveProfileSpecific(
-            ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
-        ConfigurableEnvironment known = new AbstractEnvironment() {};
-        known.setActiveProfiles(profiles.getAccepted().toArray(String[]::new));
-        // Only a handler can see the sources that Spring Boot has loaded so far.
-        context.getBinder().bind("quorate", Bindable.of(String.class), new BindHandler() {
-            @Override
-            public <T> @Nullable Bindable<T> onStart(
-                    ConfigurationPropertyName name, Bindable<T> target, BindContext binding) {
-                binding.getSources().forEach(source -> {
-                    if (source.getUnderlyingSource() instanceof PropertySource<?> properties) {
-                        known.getPropertySources().addLast(properties);
-                    }
-                });
-                return null;
-            }
-        });
-        return steps(location, known);
-    }
-
-    private List<Step> steps(ConfigDataLocation location, @Nullable ConfigurableEnvironment known) {
+    public List<Resource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         return Arrays.stream(location.split())
-                .map(part -> new Step(markers.computeIfAbsent(new ImportLocation(part), ImportMarker::new), known))
+                .map(part -> new Resource(new ImportLocation(part)))
                 .toList();
     }
 
     @Override
-    public ConfigData load(ConfigDataLoaderContext context, Step step) {
-        if (isCalledBy(SPRING_CLOUD_REFRESH)) {
-            // The refresh keeps the sources that it does not get again. Their revision has passed the check.
-            return ConfigData.EMPTY;
-        }
-        if (step.known == null) {
-            return new ConfigData(step.marker.sources());
-        }
-        step.marker.load(step.known);
-        return ConfigData.EMPTY;
+    public ConfigData load(ConfigDataLoaderContext context, Resource resource) {
+        return new ConfigData(List.of(new ImportMarker(resource.location).anchor()));
     }
 
-    /** Returns whether this thread runs a class whose name begins with a prefix. */
-    static boolean isCalledBy(String prefix) {
-        return StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith(prefix)));
-    }
+    /** One import. Spring Boot loads equal resources only once. */
+    static final class Resource extends ConfigDataResource {
 
-    /**
-     * One of the two steps of an import. The environment {@code known} is null in the first. Spring Boot loads equal
-     * resources only once, so the steps must not be equal.
-     */
-    static final class Step extends ConfigDataResource {
+        private final ImportLocation location;
 
-        private final ImportMarker marker;
-        private final @Nullable ConfigurableEnvironment known;
-
-        Step(ImportMarker marker, @Nullable ConfigurableEnvironment known) {
-            this.marker = marker;
-            this.known = known;
+        Resource(ImportLocation location) {
+            this.location = location;
         }
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Step that
-                    && marker.location().equals(that.marker.location())
-                    && (known == null) == (that.known == null);
+            return other instanceof Resource that && location.equals(that.location);
         }
 
         @Override
         public int hashCode() {
-            return Objects.hash(marker.location(), known == null);
+            return location.hashCode();
         }
 
         @Override
         public String toString() {
-            return marker.location().toString();
+            return location.toString();
         }
     }
 
-    /**
-     * Reads an import again if a later file has changed the connection. Spring Boot loads
-     * {@code application-prod.properties} only after the imports of {@code application.properties}.
-     */
+    /** Reads each import once, after Spring Boot has loaded all files and has run all environment post-processors. */
     static final class AfterAllFiles implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
+
+        /** Spring Cloud marks the environment of its legacy bootstrap with a property source of this name. */
+        private static final String BOOTSTRAP = "bootstrap";
+
+        private static final Logger log = EscapingLogger.of(ImportLoader.class);
 
         @Override
         public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
-            for (ImportMarker marker : ImportMarker.all(event.getEnvironment())) {
-                marker.load(event.getEnvironment());
-                Ciphers.update(event.getEnvironment());
+            ConfigurableEnvironment environment = event.getEnvironment();
+            if (environment.getPropertySources().contains(BOOTSTRAP)) {
+                // That environment lacks the application's files. The application's own event follows.
+                return;
+            }
+            for (ImportMarker marker : ImportMarker.all(environment)) {
+                EarlyRead read = marker.load(environment);
+                Ciphers.update(environment);
+                if (read.hasFailed()) {
+                    // Spring Boot drops log lines until it has set up logging.
+                    event.getSpringApplication()
+                            .addInitializers(context -> log.info(
+                                    "The import {} waits for the client bean. {}", marker.location(), read.advice()));
+                }
             }
         }
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
@@ -26,8 +27,8 @@ import org.springframework.core.env.PropertySource;
  */
 final class ImportMarker extends AbstractMap<String, Object> {
 
-    private static final String ON_EXPRESSION =
-            "org.springframework.boot.autoconfigure.condition.OnExpressionCondition";
+    /** Precedes the location in the name of the empty source that lies just below the import's values. */
+    private static final String ANCHOR = "anchor of ";
 
     /** Without these, a value cannot leave a string, call a method or a getter, name a type or assign. */
     private static final Pattern CODE = Pattern.compile("['\"()\\[=]|\\.(?!\\d)");
@@ -52,8 +53,15 @@ final class ImportMarker extends AbstractMap<String, Object> {
         this.location = location;
     }
 
-    /** Returns the markers of all imports, in the order of their precedence. */
+    /** Returns the markers of all imports, in the order of their precedence. Adds their sources if they are missing. */
     static List<ImportMarker> all(ConfigurableEnvironment environment) {
+        MutablePropertySources sources = environment.getPropertySources();
+        for (PropertySource<?> source : sources.stream().toList()) {
+            String name = source.getName();
+            if (name.startsWith(ANCHOR + ImportLocation.SCHEME) && !sources.contains(name.substring(ANCHOR.length()))) {
+                of(source).addSources(sources);
+            }
+        }
         return environment.getPropertySources().stream()
                 .filter(source -> source.getName().startsWith(RecordingSource.POSITION + ImportLocation.SCHEME))
                 .map(ImportMarker::of)
@@ -70,28 +78,36 @@ final class ImportMarker extends AbstractMap<String, Object> {
                 null);
     }
 
-    /** Returns the source of the values, and then the one that goes above it. */
-    List<PropertySource<?>> sources() {
-        return List.of(
-                new MapPropertySource(location.toString(), values),
-                new RecordingSource(RecordingSource.POSITION + location, this, this::onLookup));
+    /**
+     * Returns the only source that Spring Boot loads as config data. Spring Cloud's refresh loads all config data
+     * again, and replaces the sources by name. So it replaces the anchor, and leaves the checked values alone.
+     */
+    PropertySource<?> anchor() {
+        return new RecordingSource(ANCHOR + location, this, lookups::add);
     }
 
-    /** Reads the values, unless it has done so with the same settings. */
-    void load(ConfigurableEnvironment environment) {
-        EarlyRead next = new EarlyRead(this, environment, read);
-        if (read == null || !next.hasSettingsOf(read)) {
-            read = next;
-            values.clear();
-            values.putAll(next.run());
+    private void addSources(MutablePropertySources sources) {
+        String anchor = ANCHOR + location;
+        sources.addBefore(anchor, new RecordingSource(RecordingSource.POSITION + location, this, this::onLookup));
+        sources.addBefore(anchor, new MapPropertySource(location.toString(), values));
+        sources.replace(anchor, new MapPropertySource(anchor, Map.of()));
+    }
+
+    /** Reads the values, unless it has done so before. */
+    EarlyRead load(ConfigurableEnvironment environment) {
+        if (read == null) {
+            ExpressionCondition.requireDetectable(location);
+            read = new EarlyRead(this, environment);
+            values.putAll(read.run());
         }
+        return read;
     }
 
-    /** Returns what the config data phase has read. The conditions have all run by now. */
+    /** Returns the early read. The conditions have all run by now. */
     EarlyRead handOver(ConfigurableEnvironment environment) {
         hasBeans = true;
         used = RecordingSource.canonical(lookups.names());
-        return read == null ? new EarlyRead(this, environment, null) : read;
+        return read == null ? new EarlyRead(this, environment) : read;
     }
 
     /** {@code @ConditionalOnExpression} runs its placeholders as code, and no {@link ExpressionGuard} sees its text. */
@@ -100,7 +116,7 @@ final class ImportMarker extends AbstractMap<String, Object> {
             return;
         }
         lookups.add(name);
-        if (location.allows(RecordingSource.canonical(name)) && ImportLoader.isCalledBy(ON_EXPRESSION)) {
+        if (location.allows(RecordingSource.canonical(name)) && ExpressionCondition.isRunning()) {
             inConditions.add(name);
             // Spring ignores an exception from a source. The check of the beans refuses the revision later.
             values.entrySet()

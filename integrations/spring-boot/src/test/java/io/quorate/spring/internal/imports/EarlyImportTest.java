@@ -19,8 +19,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.test.context.ConfigDataApplicationContextInitializer;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
@@ -140,6 +147,54 @@ final class EarlyImportTest extends EarlyImportFixture {
                 "--spring.profiles.active=prod");
 
         assertThat(shop.containsBean("gifts")).isTrue();
+    }
+
+    @Test
+    void keyThatSpringReadsBeforeTheImportFailsAtStartup(@TempDir Path directory) throws Exception {
+        Files.writeString(
+                directory.resolve("application-prod.properties"),
+                "spring.config.import=optional:file:" + directory + "/${shop.region:eu}.properties");
+        prices.publish(set("shop.region", "us").set("shop.vault", "b"));
+        SpringApplicationBuilder application = withBackend(new SpringApplicationBuilder(Starter.class))
+                .web(WebApplicationType.NONE)
+                .properties("spring.config.location=file:" + directory + "/", "spring.profiles.active=prod")
+                .listeners(new ImportConnectionTest.PostProcessor(all -> all.getProperty("shop.vault")));
+
+        assertThatThrownBy(() ->
+                        application.run("--spring.config.import=" + IMPORT).close())
+                .hasMessageContaining("cannot set shop.region, shop.vault:");
+    }
+
+    @Test
+    void contextWithoutASpringApplicationRefusesAUsedKey() throws InterruptedException {
+        prices.publish(set("shop.gifts", "true"));
+
+        new ApplicationContextRunner()
+                .withPropertyValues("spring.config.import=" + IMPORT, "quorate.uri=" + uri)
+                .withInitializer(new ConfigDataApplicationContextInitializer())
+                .withUserConfiguration(Shop.class, Starter.class)
+                .run(shop -> assertThat(shop).getFailure().hasStackTraceContaining("cannot set shop.gifts:"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refreshKeepsTheCheckedRevision(boolean hasLegacyBootstrap) throws InterruptedException {
+        prices.publish(set("shop.max-days", "2"));
+        ConfigurableApplicationContext shop = start(
+                Shop.class,
+                "",
+                "--spring.config.import=" + IMPORT,
+                "--quorate.uri=" + uri,
+                "--spring.cloud.bootstrap.enabled=" + hasLegacyBootstrap);
+        apply(set("shop.max-days", "3"));
+        apply(set("shop.max-days", "many").force());
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(shop.getBean(ContextRefresher.class).refresh()).doesNotContain("shop.max-days");
+            assertThat(shop.getEnvironment().getProperty("shop.max-days")).isEqualTo("3");
+        }
+        apply(set("shop.max-days", "4"));
+        assertThat(shop.getEnvironment().getProperty("shop.max-days")).isEqualTo("4");
     }
 
     @Test

@@ -1,0 +1,80 @@
+package io.quorate.spring.internal.imports;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+
+/**
+ * The PostgreSQL connection that Spring Boot's data source will have, for an {@link EarlyRead}. The settings of Hikari
+ * override the general ones, as they do in the pool.
+ *
+ * @param driverProperties the user, the password, a timeout and the application's own properties of the driver
+ */
+record EarlyDatabase(String url, Properties driverProperties) {
+
+    private static final String PREFIX = "spring.datasource.";
+    private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
+    private static final Pattern TIMEOUT_IN_URL = Pattern.compile("[?&](login|socket)Timeout=");
+
+    /**
+     * Reads the settings. Returns empty if the database is not PostgreSQL, or if only the bean can know its host.
+     *
+     * @param timeout how long to wait for a silent host, unless the application has its own timeout
+     */
+    static Optional<EarlyDatabase> of(Binder binder, Duration timeout) {
+        if (!isPresent("io.quorate.postgres.PostgresBackend")
+                || !isPresent("org.springframework.jdbc.core.JdbcTemplate")) {
+            return Optional.empty();
+        }
+        boolean isHikari =
+                isPresent(HIKARI) && text(binder, "type").orElse(HIKARI).equals(HIKARI);
+        Binder pool = isHikari ? binder : new Binder();
+        String url = text(pool, "hikari.jdbc-url").or(() -> text(binder, "url")).orElse("");
+        if (!url.contains(":postgresql:") || hasOtherTarget(binder)) {
+            return Optional.empty();
+        }
+        Properties driver = new Properties();
+        text(pool, "hikari.username").or(() -> text(binder, "username")).ifPresent(name -> driver.put("user", name));
+        text(pool, "hikari.password")
+                .or(() -> text(binder, "password"))
+                .ifPresent(password -> driver.put("password", password));
+        driver.putAll(pool.bind(PREFIX + "hikari.data-source-properties", Bindable.mapOf(String.class, String.class))
+                .orElseGet(Map::of));
+        if (!TIMEOUT_IN_URL.matcher(url).find() && !driver.containsKey("loginTimeout")) {
+            // The driver limits only the TCP handshake by default. It counts in seconds, and 0 means no limit.
+            long millis =
+                    pool.bind(PREFIX + "hikari.connection-timeout", Long.class).orElseGet(timeout::toMillis);
+            driver.putIfAbsent(
+                    "socketTimeout", String.valueOf((Math.min(millis, Integer.MAX_VALUE - 999) + 999) / 1000));
+        }
+        return Optional.of(new EarlyDatabase(url, driver));
+    }
+
+    /** Returns whether a setting makes the data source ignore the URL. */
+    private static boolean hasOtherTarget(Binder binder) {
+        return Stream.of("jndi-name", "hikari.data-source-class-name", "tomcat.url", "dbcp2.url", "oracleucp.url")
+                .anyMatch(name -> text(binder, name).isPresent());
+    }
+
+    private static Optional<String> text(Binder binder, String name) {
+        return Optional.of(binder.bind(PREFIX + name, String.class).orElseGet(() -> ""))
+                .filter(StringUtils::hasText);
+    }
+
+    private static boolean isPresent(String type) {
+        return ClassUtils.isPresent(type, EarlyDatabase.class.getClassLoader());
+    }
+
+    /** Hides the password. */
+    @Override
+    public String toString() {
+        return "the application's database";
+    }
+}
