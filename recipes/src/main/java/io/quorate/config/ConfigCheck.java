@@ -46,8 +46,8 @@ public record ConfigCheck(
      * @param owner the owner name of its client
      * @param refusal why it would not run the candidate, abbreviated if that is long; empty if it would
      * @param unknownKeys the keys that it would ignore, each with its reason; at most 100
-     * @param restartKeys the keys that only a restart is certain to apply; at most 100
-     * @param uncheckedKeys the keys that it uses, but whose values it cannot try; at most 100
+     * @param restartKeys the keys that may need a restart; at most 100
+     * @param uncheckedKeys the keys that it may use, but whose values it cannot try; at most 100
      */
     public record Answer(
             String owner,
@@ -76,7 +76,7 @@ public record ConfigCheck(
         return reasons.isEmpty();
     }
 
-    /** Returns the keys that at least one instance would apply only after a restart. */
+    /** Returns the keys that may need a restart of at least one instance. */
     public Set<String> restartKeys() {
         return answers.stream()
                 .flatMap(answer -> answer.restartKeys().stream())
@@ -101,8 +101,8 @@ public record ConfigCheck(
         }
         String result = isAccepted()
                 ? answers.size() + " of " + (answers.size() + silent.size()) + " instances accept it"
-                        + listed("; unchecked: ", uncheckedKeys())
-                        + listed("; only a restart is certain to apply ", restartKeys())
+                        + listed("; warning: unchecked, so a typo may pass: ", uncheckedKeys())
+                        + listed("; they may need a restart for ", restartKeys())
                 : String.join("; ", reasons);
         return printable(silent.isEmpty() ? result : result + "; " + String.join(", ", silent) + " did not answer");
     }

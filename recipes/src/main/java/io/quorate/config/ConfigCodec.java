@@ -74,15 +74,12 @@ public interface ConfigCodec<T> {
         void needsRestart(String key);
 
         /**
-         * Reports a key that the application uses, but whose value the codec cannot try without side effects. The
-         * answer to a check then says so.
+         * Reports a key that the application may use, but whose value the codec cannot try. It may know no reader of
+         * the key, or a trial may have side effects. The publisher then gets a warning for the first 100.
          *
          * @param key a key, or a path within a document
          */
         default void unchecked(String key) {}
-
-        /** Reports the name of an object, such as a bean, that gets the changed values. The status lists it. */
-        default void rebinds(String name) {}
 
         /**
          * Reports all values that take effect. A codec calls this if it knows keys that have no effect, for example

@@ -385,15 +385,14 @@ public interface ConfigPublisher {
          *
          * @param owner the owner name of its client
          * @param session the session of its client
-         * @param revision the revision that it runs; -1 for none
+         * @param revision the revision that it has accepted; -1 for none. Quorate cannot know whether the application
+         *     keeps copies of older values
          * @param origin where it read that revision; empty for none
          * @param refusal the newest state if the watcher refused it
          * @param problem why it is not well with its revision, such as {@code is unhealthy: …}: a listener has thrown,
          *     or the health check of a canary has failed
          * @param ignoredKeys the keys of its revision that it does not know; at most 100
-         * @param restartKeys the keys of its revision that only a restart is certain to apply; at most 100
-         * @param rebound the objects, such as beans, to which it has given the values that changed since its start; at
-         *     most 100. Quorate cannot know whether other objects keep copies of the old values
+         * @param restartKeys the keys of its revision that may need a restart; at most 100
          */
         public record Instance(
                 String owner,
@@ -403,8 +402,7 @@ public interface ConfigPublisher {
                 Optional<Refusal> refusal,
                 Optional<String> problem,
                 List<String> ignoredKeys,
-                List<String> restartKeys,
-                List<String> rebound) {
+                List<String> restartKeys) {
 
             /** Escapes foreign text in the owner name, the problem and the keys. */
             public Instance {
@@ -412,16 +410,18 @@ public interface ConfigPublisher {
                 problem = problem.map(Printable::printable);
                 ignoredKeys = ignoredKeys.stream().map(Printable::printable).toList();
                 restartKeys = restartKeys.stream().map(Printable::printable).toList();
-                rebound = rebound.stream().map(Printable::printable).toList();
             }
 
-            /** Returns whether the instance has adopted a revision, with no problem and no restart key. */
+            /** Returns whether the instance has accepted a revision, with no problem and no restart key. */
             public boolean runs(long number) {
+                return hasAccepted(number) && restartKeys.isEmpty();
+            }
+
+            private boolean hasAccepted(long number) {
                 return revision == number
                         && refusal.filter(refused -> refused.revision() == number)
                                 .isEmpty()
-                        && problem.isEmpty()
-                        && restartKeys.isEmpty();
+                        && problem.isEmpty();
             }
         }
 
@@ -462,10 +462,13 @@ public interface ConfigPublisher {
                     .toList();
         }
 
-        /** Returns one sentence, such as {@code 3 of 5 instances run revision 17; b, c kept 16: limit: missing}. */
+        /** Returns one sentence, such as {@code 3 of 5 instances accepted revision 17; b, c kept 16: …}. */
         @Override
         public String toString() {
-            String line = upToDate().size() + " of " + instances.size() + " instances run revision " + revision;
+            long accepted = instances.stream()
+                    .filter(instance -> instance.hasAccepted(revision))
+                    .count();
+            String line = accepted + " of " + instances.size() + " instances accepted revision " + revision;
             String others = instances.stream()
                     .filter(instance -> !instance.runs(revision))
                     .collect(Collectors.groupingBy(this::describe, TreeMap::new, Collectors.toList()))
@@ -474,22 +477,20 @@ public interface ConfigPublisher {
                     .map(group -> group.getValue().stream().map(Instance::owner).collect(Collectors.joining(", ")) + " "
                             + group.getKey())
                     .collect(Collectors.joining("; "));
-            String rebound = instances.stream()
-                    .flatMap(instance -> instance.rebound().stream())
-                    .distinct()
-                    .sorted()
-                    .collect(Collectors.joining(", "));
-            return line + (others.isEmpty() ? "" : "; " + others) + (rebound.isEmpty() ? "" : "; rebound: " + rebound);
+            return line + (others.isEmpty() ? "" : "; " + others);
         }
 
         private String describe(Instance instance) {
-            String verb = runsCanary(instance) ? "run canary " : instance.revision() == revision ? "have " : "kept ";
-            return (instance.revision() < 0 ? "run none" : verb + instance.revision())
+            String restart = "may need a restart for " + String.join(", ", instance.restartKeys());
+            if (instance.hasAccepted(revision)) {
+                return restart;
+            }
+            String verb =
+                    runsCanary(instance) ? "accepted canary " : instance.revision() == revision ? "have " : "kept ";
+            return (instance.revision() < 0 ? "accepted none" : verb + instance.revision())
                     + instance.refusal().map(refusal -> ": " + refusal.reason()).orElse("")
                     + instance.problem().map(problem -> ", but " + problem).orElse("")
-                    + (instance.restartKeys().isEmpty()
-                            ? ""
-                            : ", but only a restart is certain to apply " + String.join(", ", instance.restartKeys()));
+                    + (instance.restartKeys().isEmpty() ? "" : ", and " + restart);
         }
     }
 }

@@ -20,8 +20,6 @@ import java.util.TreeSet;
  * @param ignoredKeys the keys that the codec does not know, in order. They may be meant for another release
  * @param restartKeys the keys whose values the application uses only after a restart, as the codec has
  *     {@linkplain ConfigCodec.KeyReport#needsRestart reported} them
- * @param rebound the objects that get the changed values, as the codec has {@linkplain ConfigCodec.KeyReport#rebinds
- *     reported} them
  * @param loadedAt the time at which this process read it; for display
  */
 public record ConfigSnapshot<T>(
@@ -31,7 +29,6 @@ public record ConfigSnapshot<T>(
         Set<String> changedKeys,
         Set<String> ignoredKeys,
         @Incubating Set<String> restartKeys,
-        @Incubating Set<String> rebound,
         Instant loadedAt) {
 
     /** Copies the sets. Later releases may add components. */
@@ -39,7 +36,6 @@ public record ConfigSnapshot<T>(
     public ConfigSnapshot {
         changedKeys = Collections.unmodifiableSet(new TreeSet<>(changedKeys));
         restartKeys = Collections.unmodifiableSet(new TreeSet<>(restartKeys));
-        rebound = Collections.unmodifiableSet(new TreeSet<>(rebound));
         ignoredKeys = Collections.unmodifiableSet(new TreeSet<>(ignoredKeys));
     }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.config.ConfigCodec;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,8 +23,7 @@ public final class KeyUsage implements ConfigCodec.KeyReport {
     private final Set<String> plain = new HashSet<>();
     private final Set<String> secret = new HashSet<>();
     private final Set<String> restart = new TreeSet<>();
-    private final Set<String> unchecked = new TreeSet<>();
-    private final Set<String> rebound = new TreeSet<>();
+    private final Set<String> unchecked = new LinkedHashSet<>();
     private Optional<Map<String, String>> inEffect = Optional.empty();
 
     @Override
@@ -49,11 +49,6 @@ public final class KeyUsage implements ConfigCodec.KeyReport {
     @Override
     public void unchecked(String key) {
         unchecked.add(key);
-    }
-
-    @Override
-    public void rebinds(String name) {
-        rebound.add(name);
     }
 
     @Override
@@ -88,10 +83,6 @@ public final class KeyUsage implements ConfigCodec.KeyReport {
 
     public Set<String> uncheckedKeys() {
         return unchecked;
-    }
-
-    public Set<String> rebound() {
-        return rebound;
     }
 
     public boolean isPlain(String key) {

@@ -71,7 +71,10 @@ public record ChangeUse(Set<String> keys, String kind) {
         paths.removeAll(before.entries().keys());
         paths.removeAll(after.entries().keys());
         changed.removeIf(key -> !used.contains(key) && (paths.isEmpty() || !key.equals(ConfigEntries.DOCUMENT)));
-        return new ChangeUse(changed, kindOf(paths));
+        // An instance that knows no reader of a key may not use it, so it does not replace a known user of that key.
+        boolean isRead = used.stream()
+                .allMatch(name -> before.usage().isPlain(name) || after.usage().isPlain(name));
+        return new ChangeUse(changed, (isRead ? "" : UNREPORTED) + kindOf(paths));
     }
 
     /** Returns a hash, because a document may have more paths than fit into a status. */

@@ -31,8 +31,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The stored status of one watcher: the revision that it runs, its health, and its answers to the checks that
- * publishers have requested. The watcher formats it, and publishers parse it.
+ * The stored status of one watcher: its accepted revision, its health, and its answers to the checks that publishers
+ * have requested. The watcher formats it, and publishers parse it.
  *
  * <p>A <i>candidate</i> is a configuration that a publisher asks the watchers to check before it is published. A
  * <i>canary</i> is a revision that only some instances run. An answer encodes a subset of keys as one digit for each
@@ -92,8 +92,7 @@ public record InstanceEntry(Key key, Instance instance, Fields fields) {
         current.ifPresent(snapshot -> fields.put("revision", snapshot.revision())
                 .put("origin", snapshot.origin().name())
                 .put("ignored", lines(snapshot.ignoredKeys().stream()))
-                .put("restart", lines(snapshot.restartKeys().stream()))
-                .put("rebound", lines(snapshot.rebound().stream())));
+                .put("restart", lines(snapshot.restartKeys().stream())));
         rejection.ifPresent(refused -> fields.put("refused", refused.revision())
                 .put("reason", printable(String.join("; ", refused.reasons()), MAX_TEXT)));
         problem.ifPresent(text -> fields.put("problem", printable(text, MAX_TEXT)));
@@ -166,8 +165,7 @@ public record InstanceEntry(Key key, Instance instance, Fields fields) {
                                         .map(reason -> new Status.Refusal(fields.number("refused"), reason)),
                                 fields.find("problem"),
                                 fields.get("ignored").lines().toList(),
-                                fields.get("restart").lines().toList(),
-                                fields.get("rebound").lines().toList()),
+                                fields.get("restart").lines().toList()),
                         fields));
     }
 

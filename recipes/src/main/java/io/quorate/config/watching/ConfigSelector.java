@@ -160,14 +160,7 @@ final class ConfigSelector<T> {
     /** Returns a snapshot with another origin and other changed keys. */
     static <T> ConfigSnapshot<T> copyOf(ConfigSnapshot<T> old, Origin origin, Set<String> changedKeys) {
         return new ConfigSnapshot<>(
-                old.value(),
-                old.revision(),
-                origin,
-                changedKeys,
-                old.ignoredKeys(),
-                old.restartKeys(),
-                old.rebound(),
-                old.loadedAt());
+                old.value(), old.revision(), origin, changedKeys, old.ignoredKeys(), old.restartKeys(), old.loadedAt());
     }
 
     /** Considers a new state of the backend. */
@@ -209,7 +202,6 @@ final class ConfigSelector<T> {
                     value,
                     0,
                     Origin.DEFAULTS,
-                    Set.of(),
                     Set.of(),
                     Set.of(),
                     Set.of(),
@@ -381,7 +373,6 @@ final class ConfigSelector<T> {
                 content.entries().differenceTo(before),
                 usage.unknownKeys().keySet(),
                 usage.restartKeys(),
-                usage.rebound(),
                 settings.clock().instant());
         current = new Current<>(content, snapshot);
         rejection = remaining;

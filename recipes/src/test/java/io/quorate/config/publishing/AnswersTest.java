@@ -114,8 +114,7 @@ final class AnswersTest {
 
     /** Returns the status of an instance that already lists some keys as ignored and as waiting for a restart. */
     private static InstanceEntry status(Set<String> unapplied, Map<Long, String> answers) {
-        var running = new ConfigSnapshot<>(
-                BEFORE, 1, Origin.BACKEND, Set.of(), unapplied, unapplied, Set.of(), Instant.EPOCH);
+        var running = new ConfigSnapshot<>(BEFORE, 1, Origin.BACKEND, Set.of(), unapplied, unapplied, Instant.EPOCH);
         Bytes value = InstanceEntry.format(
                 "shop",
                 Optional.of(running),

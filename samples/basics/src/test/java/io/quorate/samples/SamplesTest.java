@@ -237,7 +237,7 @@ final class SamplesTest {
 
         // Whether the reason has arrived by then is a matter of moments.
         assertThat(lines.remove(Output.indexOf(lines, "status")))
-                .matches("status 0 of 1 instances run revision 3; shop-1 kept 2.*");
+                .matches("status 0 of 1 instances accepted revision 3; shop-1 kept 2.*");
         assertThat(lines)
                 .containsExactly(
                         "runs Shop[pool=Pool[minSize=2, maxSize=8, timeout=PT30S], upload=10MiB, password=******]",
@@ -259,7 +259,7 @@ final class SamplesTest {
     @Test
     void rolloutWithdrawsAValueThatBreaksAnInstance() throws Exception {
         assertThat(Output.of(() -> SafeRollout.main(new String[0])))
-                .containsExactly("shop-1 is unhealthy: no payment succeeds", "2 of 2 instances run revision 1");
+                .containsExactly("shop-1 is unhealthy: no payment succeeds", "2 of 2 instances accepted revision 1");
     }
 
     @ParameterizedTest

@@ -337,7 +337,7 @@ final class ConfigCommandTest {
 
         expect(REFUSED, "publish", "shop", "port=2", "--rollout", "1");
         expect(0, "publish", "shop", "port=2");
-        assertThat(err).contains("only a restart is certain to apply port");
+        assertThat(err).contains("may need a restart for port");
 
         until(() -> shop.status().instances().get(0).revision() == 2);
         expect(1, "status", "shop", "--json");
@@ -371,12 +371,12 @@ final class ConfigCommandTest {
 
         expect(WITHDRAWN, "publish", "shop", "limit=13", "--rollout=1", "--bake=1h", "--json");
         assertThat(json().get("reason").asString()).isEqualTo("shop-1 is unhealthy: bad luck");
-        assertThat(err).contains("withdrawn; 1 of 1 instances run revision 1");
+        assertThat(err).contains("withdrawn; 1 of 1 instances accepted revision 1");
 
         expect(0, "apply", "shop", file("shop.properties", "limit=2"), "--rollout=1,25%", "--bake=10ms");
         assertThat(out).contains("published revision 3: 1 key changed; no evidence about errors");
         expect(0, "rollback", "shop", 1, "--rollout=1", "--bake=0", "--apply-timeout=1m");
-        assertThat(err).contains("running on shop-1", "published; 1 of 1 instances run revision 4");
+        assertThat(err).contains("running on shop-1", "published; 1 of 1 instances accepted revision 4");
     }
 
     @ParameterizedTest

@@ -124,7 +124,6 @@ final class Configs extends Section<Status> {
                 Map.entry("canary", hasCanary(status, instance)),
                 Map.entry("behind", isBehind(status, instance)),
                 Map.entry("ignores", ConfigEditor.listed(instance.ignoredKeys())),
-                Map.entry("rebound", ConfigEditor.listed(instance.rebound())),
                 Map.entry("restart", ConfigEditor.listed(instance.restartKeys())),
                 Map.entry("problem", instance.problem().orElse("")),
                 Map.entry(

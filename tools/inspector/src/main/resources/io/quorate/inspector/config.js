@@ -16,17 +16,16 @@ function nameOf(session, watchers) {
 // ---- the drawer
 
 function Instance({ each, item }) {
-  const { revision, origin, canary, behind, ignores, rebound, restart, problem, refuses } = each;
+  const { revision, origin, canary, behind, ignores, restart, problem, refuses } = each;
   const isOld = behind && !canary && revision !== item.revision;
   return html`<li>
     <strong>${nameOf(each.session, item.watchers)}</strong> <span class="soft">
-      ${revision === '-1' ? 'runs none' : (behind && !isOld ? 'has ' : 'runs ') + revision}
+      ${revision === '-1' ? 'accepted none' : 'accepted ' + revision}
       ${origin === 'LAST_GOOD_FILE' && ' from its last good file'}</span>
     ${canary && html` <${Badge} tone="busy">canary<//>`}
     ${isOld && html` <${Badge} tone="bad">behind<//>`}
-    ${restart.length > 0 && html` <${Badge} tone="bad">needs a restart<//>
-      <span class="soft small">only a restart is certain to apply ${restart.join(', ')}</span>`}
-    ${rebound.length > 0 && html`<span class="soft small">rebound ${rebound.join(', ')}</span>`}
+    ${restart.length > 0 && html` <${Badge} tone="bad">may need a restart<//>
+      <span class="soft small">for ${restart.join(', ')}</span>`}
     ${ignores.length > 0 && html`<span class="soft small">ignores ${ignores.join(', ')}</span>`}
     ${problem && html`<p class="reason">${problem}</p>`}
     ${refuses && html`<p class="reason">${refuses}</p>`}</li>`;
@@ -243,7 +242,7 @@ function Answers({ check, obstacle }) {
         ${refuses && html` <${Badge} tone="bad">refuses<//> ${refuses}`}
         ${ignores.length > 0 && html` <${Badge} tone="busy">would ignore<//> <code>${ignores.join(', ')}</code>`}
         ${unchecked.length > 0 && html` <${Badge} tone="busy">cannot check<//> <code>${unchecked.join(', ')}</code>`}
-        ${restart.length > 0 && html` <${Badge} tone="busy">needs a restart for<//> <code>${restart.join(', ')}</code>`}
+        ${restart.length > 0 && html` <${Badge} tone="busy">may need a restart for<//> <code>${restart.join(', ')}</code>`}
         ${!refuses && ignores.length + restart.length === 0 && html` <${Badge} tone="good">accepts<//>`}</li>`)}
       ${silent.map((owner) => html`<li><strong>${owner}</strong> <${Badge}>did not answer<//></li>`)}
     </ul>

@@ -125,7 +125,7 @@ final class ConfigPageTest extends PageInBrowser {
         submit("Publish");
         service.restart(1, 2, 3);
         assertThat(service.discounts()).containsExactly(3, 3, 3);
-        awaitText("aside", "3 refuse it", "runs 2 behind", "half the price");
+        awaitText("aside", "3 refuse it", "accepted 2 behind", "half the price");
         assertFits("CONFIG-behind");
     }
 
@@ -231,11 +231,10 @@ final class ConfigPageTest extends PageInBrowser {
         click("pid-1 (" + second + ")");
         confirm("a greater limit");
         click("Check");
-        awaitText(".answers", "1 of 1 instances accept it", "needs a restart for limit");
+        awaitText(".answers", "1 of 1 instances accept it", "may need a restart for limit");
         submit("Publish");
 
-        awaitText(
-                "aside", "for pid-1 (" + second + ")", "only a restart is certain to apply limit", "the pool is empty");
+        awaitText("aside", "for pid-1 (" + second + ")", "may need a restart for limit", "the pool is empty");
         assertFits("CONFIG-restart");
     }
 

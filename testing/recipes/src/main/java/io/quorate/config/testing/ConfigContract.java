@@ -251,7 +251,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
         assertThat(refusing.refusal())
                 .contains(new ConfigPublisher.Status.Refusal(fresh, "this instance has not the memory for max"));
         assertThat(status)
-                .hasToString("2 of 3 instances run revision " + fresh + "; c kept " + old
+                .hasToString("2 of 3 instances accepted revision " + fresh + "; c kept " + old
                         + ": this instance has not the memory for max");
         await(c.closeAsync());
         eventually(() -> status(publisher).instances().size() == 2, "a closed client has no status");

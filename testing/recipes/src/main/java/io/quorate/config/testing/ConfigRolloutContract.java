@@ -94,7 +94,7 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
         ConfigWatcher<Limits> watcher = present("a");
 
         assertThat(watcher.current().revision()).isEqualTo(good);
-        String behind = "0 of 1 instances run revision " + bad + "; a kept " + good + ": min is above max";
+        String behind = "0 of 1 instances accepted revision " + bad + "; a kept " + good + ": min is above max";
         eventually(() -> status(operator.configPublisher(NAME)).toString().equals(behind), "the status shows it");
     }
 
@@ -132,10 +132,10 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
         assertThatThrownBy(() -> await(publisher.rollOutAsync(limits(1, 13), plan)))
                 .isInstanceOf(RolloutWithdrawnException.class)
                 .hasMessage("the rollout of revision 2 was withdrawn: a is unhealthy: no order succeeds");
-        assertThat(status(publisher)).hasToString("2 of 2 instances run revision 1");
+        assertThat(status(publisher)).hasToString("2 of 2 instances accepted revision 1");
 
         assertThat(await(publisher.rollOutAsync(limits(1, 7), plan)).revision()).isEqualTo(3);
-        assertThat(status(publisher)).hasToString("2 of 2 instances run revision 3");
+        assertThat(status(publisher)).hasToString("2 of 2 instances accepted revision 3");
         assertThat(ofA).containsExactly(5, 13, 5, 7);
         assertThat(ofB).containsExactly(5, 7);
     }

@@ -99,7 +99,7 @@ final class ConfigOperatorTest extends ConfigModel {
                 .containsExactly(3L, 2L, 1L);
         assertThat(publisher.history().get(0).toString()).contains("bo", "Roll back to revision 1");
         assertThat(publisher.current()).isEqualTo(new Content(third.revision(), update.applyTo(ConfigEntries.EMPTY)));
-        assertThat(publisher.status()).hasToString("0 of 0 instances run revision " + third.revision());
+        assertThat(publisher.status()).hasToString("0 of 0 instances accepted revision " + third.revision());
         assertThat(publisher.name()).isEqualTo(NAME);
         assertThat(publisher).hasToString("publisher of configuration 'shop'");
     }
@@ -194,13 +194,13 @@ final class ConfigOperatorTest extends ConfigModel {
         pass(1);
 
         assertThat(await(publisher.publishAsync(limits(0, 2))).check().orElseThrow())
-                .hasToString("1 of 1 instances accept it; only a restart is certain to apply min");
+                .hasToString("1 of 1 instances accept it; they may need a restart for min");
         pass(1);
         assertThat(await(publisher.statusAsync()))
-                .hasToString("0 of 1 instances run revision 2; a have 2, but only a restart is certain to apply min");
+                .hasToString("1 of 1 instances accepted revision 2; a may need a restart for min");
 
         publish(client, ConfigUpdate.rollbackTo(1));
-        assertThat(await(publisher.statusAsync())).hasToString("1 of 1 instances run revision 3");
+        assertThat(await(publisher.statusAsync())).hasToString("1 of 1 instances accepted revision 3");
     }
 
     @Test
@@ -216,7 +216,7 @@ final class ConfigOperatorTest extends ConfigModel {
 
         publish(client, limits(1, 13));
         assertThat(await(publisher.statusAsync()))
-                .hasToString("0 of 1 instances run revision 1; a have 1, but failed to apply it:"
+                .hasToString("0 of 1 instances accepted revision 1; a have 1, but failed to apply it:"
                         + " a listener threw java.lang.IllegalStateException");
 
         publish(client, limits(2, 13));
@@ -422,15 +422,7 @@ final class ConfigOperatorTest extends ConfigModel {
 
     private static Status.Instance instance(String owner, long revision, Optional<Status.Refusal> refusal) {
         return new Status.Instance(
-                owner,
-                new SessionId(1),
-                revision,
-                Optional.empty(),
-                refusal,
-                Optional.empty(),
-                List.of(),
-                List.of(),
-                List.of());
+                owner, new SessionId(1), revision, Optional.empty(), refusal, Optional.empty(), List.of(), List.of());
     }
 
     private long publish(Quorate client, ConfigUpdate update) {

@@ -117,7 +117,8 @@ final class ConfigRaceTest extends ConfigModel {
         pass(30);
 
         assertThatThrownBy(() -> await(rollout)).hasMessageEndingWith("withdrawn: an operator has ended it");
-        assertThat(await(operator.statusAsync())).hasToString("0 of 1 instances run revision 1; a run canary 2");
+        assertThat(await(operator.statusAsync()))
+                .hasToString("0 of 1 instances accepted revision 1; a accepted canary 2");
     }
 
     @Test

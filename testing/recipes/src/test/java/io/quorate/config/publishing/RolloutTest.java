@@ -157,7 +157,7 @@ final class RolloutTest extends ConfigModel {
                         "no problem for 2 min; no evidence about errors: no instance counts its requests",
                         "running on shop-0, shop-1",
                         "no problem for 2 min; no evidence about errors: no instance counts its requests",
-                        "published; 4 of 4 instances run revision 2");
+                        "published; 4 of 4 instances accepted revision 2");
         assertThat(await(operator.historyAsync()).get(0).author()).isEqualTo("ana");
     }
 
@@ -172,7 +172,7 @@ final class RolloutTest extends ConfigModel {
         };
 
         assertWithdrawn(rollout, "shop-0 is unhealthy: the breaker 'payments' is open", 2);
-        assertThat(progress).endsWith("withdrawn; 4 of 4 instances run revision 1");
+        assertThat(progress).endsWith("withdrawn; 4 of 4 instances accepted revision 1");
     }
 
     @Test
@@ -347,7 +347,7 @@ final class RolloutTest extends ConfigModel {
                         .revision())
                 .isEqualTo(2);
 
-        assertThat(progress).endsWith("published; 4 of 4 instances run revision 2");
+        assertThat(progress).endsWith("published; 4 of 4 instances accepted revision 2");
     }
 
     @Test

@@ -225,7 +225,7 @@ final class RolloutWitnessTest extends ConfigModel {
 
         assertThatThrownBy(() -> await(begin(set("size", 6))))
                 .hasMessageEndingWith("c has stopped; with 3 stops in one step, the change may be the cause");
-        assertThat(await(publisher.statusAsync())).hasToString("3 of 3 instances run revision 1");
+        assertThat(await(publisher.statusAsync())).hasToString("3 of 3 instances accepted revision 1");
     }
 
     @ParameterizedTest

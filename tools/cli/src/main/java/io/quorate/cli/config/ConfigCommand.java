@@ -476,7 +476,6 @@ public final class ConfigCommand extends Subcommand.Group {
                         .map(origin -> origin.name().toLowerCase(Locale.ROOT).replace('_', '-'))
                         .orElse(""));
         row.put("ignores", keys(instance.ignoredKeys()));
-        row.put("rebound", keys(instance.rebound()));
         row.put("restart", keys(instance.restartKeys()));
         StringJoiner problems = new StringJoiner("; ");
         instance.refusal()
