@@ -45,10 +45,23 @@ class DataClassTest {
     @ConfigurationProperties("shop.defaults")
     data class Defaults(var days: Int = 3)
 
+    @ConfigurationProperties("shop.shared")
+    class Shared {
+        var days: Int
+            get() = live
+            set(value) {
+                live = value
+            }
+
+        companion object {
+            var live = 3
+        }
+    }
+
     @JvmRecord
     data class Zones(val names: List<String> = listOf("eu"))
 
-    @EnableConfigurationProperties(Shop::class, Defaults::class)
+    @EnableConfigurationProperties(Shop::class, Defaults::class, Shared::class)
     @ImportAutoConfiguration(
         RefreshAutoConfiguration::class,
         ConfigurationPropertiesRebinderAutoConfiguration::class,
@@ -116,6 +129,9 @@ class DataClassTest {
             eventually { publisher.status().instances().isNotEmpty() }
             assertThat(reason(set("pool.size", "0"))).contains("must be positive")
             assertThat(reason(ConfigUpdate.create().remove("name").checkWithin(LIMIT))).contains("shop")
+
+            assertThat(publisher.check(set("shared.days", "7")).uncheckedKeys()).containsExactly("shared.days")
+            assertThat(Shared.live).isEqualTo(3)
 
             val update = set("switches.note", "new").set("days", "5").set("defaults.days", "5")
             val revision = publisher.publish(update).revision()

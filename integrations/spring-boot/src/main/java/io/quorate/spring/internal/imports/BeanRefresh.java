@@ -1,17 +1,15 @@
 package io.quorate.spring.internal.imports;
 
-import io.quorate.spring.internal.trial.PropertyUses;
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.spring.internal.trial.RecordingSource;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
-import org.springframework.aop.scope.ScopedProxyUtils;
+import java.util.concurrent.CopyOnWriteArraySet;
+import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
@@ -24,13 +22,13 @@ import org.springframework.core.PriorityOrdered;
 import org.springframework.util.StringUtils;
 
 /**
- * Updates the beans whose imported properties have changed, in applications with Spring Cloud Context. It binds
- * {@code @ConfigurationProperties} beans with setters again, and replaces beans in the refresh scope.
+ * Updates the beans after imported properties have changed, in applications with Spring Cloud Context. Like Spring
+ * Cloud, it binds all {@code @ConfigurationProperties} beans with setters again, and replaces the whole refresh scope.
  * {@link ConfigImports} calls it for one change at a time. As a post-processor, it remembers the values that a removed
  * key must restore.
  *
- * <p>Spring Cloud's own refresh touches all beans. In version 4 it keeps the value of a removed key, and in version 5
- * it loses the values that a {@code @Bean} method has set.
+ * <p>It does not use Spring Cloud's binding. Version 4 keeps the value of a removed key, and version 5 loses the values
+ * that a {@code @Bean} method has set.
  */
 final class BeanRefresh implements ConfigImports.Refresh, BeanPostProcessor, PriorityOrdered {
 
@@ -38,6 +36,12 @@ final class BeanRefresh implements ConfigImports.Refresh, BeanPostProcessor, Pri
     private final ConfigurableListableBeanFactory beans;
     private final Set<String> neverRefreshed;
     private final Map<String, OriginalValues> withSetters = new ConcurrentHashMap<>();
+
+    /** The names of those beans, in the order of their creation. */
+    private final Set<String> bound = new CopyOnWriteArraySet<>();
+
+    /** The names of the beans in the refresh scope that have ever existed. */
+    private final Set<String> scoped = new CopyOnWriteArraySet<>();
 
     BeanRefresh(ConfigurableApplicationContext context) {
         this.context = context;
@@ -71,40 +75,54 @@ final class BeanRefresh implements ConfigImports.Refresh, BeanPostProcessor, Pri
     }
 
     @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (withSetters.containsKey(name)) {
+            bound.add(name);
+        } else if (beans.containsBeanDefinition(name)
+                && "refresh".equals(beans.getMergedBeanDefinition(name).getScope())) {
+            scoped.add(name);
+        }
+        return bean;
+    }
+
+    @Override
     public boolean mayRebind(String name, Class<?> type) {
         return !neverRefreshed.contains(name) && !neverRefreshed.contains(type.getName());
     }
 
     @Override
-    public void onChange(Set<String> changed, Set<String> removed, Set<String> readers, Binder binder) {
-        for (String name : new TreeSet<>(readers)) {
-            OriginalValues originals = withSetters.get(name);
-            if (originals != null) {
-                beans.destroyBean(originals.bean());
-                originals.restore(RecordingSource.canonical(removed), binder);
-                beans.initializeBean(originals.bean(), name);
-            }
+    public void onChange(Set<String> changed, Set<String> removed, Binder binder) {
+        // The order of creation binds a bean after those that it depends on.
+        for (String name : bound) {
+            OriginalValues originals = requireNonNull(withSetters.get(name));
+            beans.destroyBean(originals.bean());
+            originals.restore(RecordingSource.canonical(removed), binder);
+            beans.initializeBean(originals.bean(), name);
         }
-        // Spring Cloud would rebind all beans if the context were the source.
+        // Spring Cloud would bind the beans a second time if the context were the source.
         context.publishEvent(new EnvironmentChangeEvent(this, changed));
-        List<String> destroyed = withDependents(readers).stream()
-                .filter(name -> PropertyUses.isInRefreshScope(beans, name))
-                .filter(name -> beans.getBean(RefreshScope.class).refresh(name))
-                .toList();
-        // Spring Cloud would wait for the next call, so that a request would see the failure, and no rollout.
-        destroyed.forEach(beans::getBean);
+        try {
+            beans.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll);
+        } finally {
+            createScopedBeans();
+        }
     }
 
-    /** A bean in the refresh scope may have copied values from the beans that it depends on. */
-    private Set<String> withDependents(Set<String> readers) {
-        Set<String> all = new LinkedHashSet<>(readers);
-        for (Deque<String> open = new ArrayDeque<>(readers); !open.isEmpty(); ) {
-            String name = open.remove();
-            Stream.of(name, ScopedProxyUtils.isScopedTarget(name) ? ScopedProxyUtils.getOriginalBeanName(name) : name)
-                    .flatMap(each -> Stream.of(beans.getDependentBeans(each)))
-                    .filter(all::add)
-                    .forEach(open::add);
+    /**
+     * Creates the beans of the refresh scope again, and throws the first failure at the end. Spring Cloud would wait
+     * for the next call. Until then their {@code @Scheduled} methods would not run, and no rollout would see a failure.
+     */
+    private void createScopedBeans() {
+        List<BeansException> failures = new ArrayList<>();
+        for (String name : scoped) {
+            try {
+                beans.getBean(name);
+            } catch (BeansException e) {
+                failures.add(e);
+            }
         }
-        return all;
+        if (!failures.isEmpty()) {
+            throw failures.get(0);
+        }
     }
 }

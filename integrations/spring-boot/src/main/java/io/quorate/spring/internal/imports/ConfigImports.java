@@ -76,9 +76,8 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
          * Updates beans, and throws if one of them fails.
          *
          * @param removed the changed properties that have no value now
-         * @param readers the beans that use the changed properties
          */
-        void onChange(Set<String> changed, Set<String> removed, Set<String> readers, Binder binder);
+        void onChange(Set<String> changed, Set<String> removed, Binder binder);
     }
 
     private static final Logger log = EscapingLogger.of(ConfigImports.class);
@@ -120,8 +119,6 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
             boolean isSame = read.hasBackendOf(quorate);
             ImportCodec codec = new ImportCodec(
                     new ImportRules(marker, environment, isSame ? read::isFixed : isUsed, decryption), uses);
-            // From now on, an empty source above the import's values records the application's lookups.
-            environment.getPropertySources().addBefore(RecordingSource.POSITION + marker.location(), codec.recorder());
             starts.add(new Start(codec, early, isUsed, read.newest().filter(any -> isSame), read.advice()));
         }
         if (starts.size() > 1) {
@@ -264,9 +261,6 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
         /** The changes that may not have reached the beans. After a failure, the next revision applies them, too. */
         private final Set<String> changed = new HashSet<>();
 
-        /** The names of the beans that use those changed properties. */
-        private final Set<String> readers = new HashSet<>();
-
         Import(Start start, ConfigWatcher<Imported> watcher) {
             this.start = start;
             this.codec = start.codec();
@@ -353,13 +347,11 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
                 }
                 replace(codec, current);
                 ImportTrial trial = codec.trial(current);
-                readers.addAll(codec.beansThatRead(changed, before, trial));
                 applyLogLevels();
                 jobs.followProperties();
                 refresh.ifPresent(
-                        updates -> updates.onChange(Set.copyOf(changed), removed(), readers, uses.binder(environment)));
+                        updates -> updates.onChange(Set.copyOf(changed), removed(), uses.binder(environment)));
                 changed.clear();
-                readers.clear();
                 Assert.state(
                         snapshot.restartKeys().containsAll(codec.restartKeys(current, trial)),
                         "a revision that was published during the startup needs a restart");

@@ -1,5 +1,7 @@
 package io.quorate.spring.internal.imports;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
@@ -9,17 +11,17 @@ import io.quorate.spring.internal.trial.Lookups;
 import io.quorate.spring.internal.trial.PropertyUse;
 import io.quorate.spring.internal.trial.PropertyUses;
 import io.quorate.spring.internal.trial.RecordingSource;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
@@ -29,8 +31,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * the file with the last good revision.
  *
  * <p>It applies the {@link ImportRules}, and then runs a <i>trial</i>: each {@code @Value} and
- * {@code @ConfigurationProperties} reads the new values in a copy of the environment. A key is known if the trial reads
- * it, or if the application has looked it up in its environment.
+ * {@code @ConfigurationProperties} reads the new values in a copy of the environment.
  */
 final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
 
@@ -45,10 +46,10 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
         static final Imported NOTHING = new Imported(Map.of(), Map.of(), Map.of());
 
         /** Returns some properties together with all that their placeholders name. */
-        Set<String> withParts(Set<String> some) {
-            Set<String> all = new HashSet<>(some);
+        Set<String> withParts(Predicate<String> isChosen) {
+            Set<String> all = keys.keySet().stream().filter(isChosen).collect(Collectors.toCollection(HashSet::new));
             Lookups named = new Lookups();
-            for (List<String> added = List.copyOf(some); !added.isEmpty(); ) {
+            for (List<String> added = List.copyOf(all); !added.isEmpty(); ) {
                 added.forEach(part -> Lookups.placeholdersIn(properties.getOrDefault(part, ""))
                         .forEach(named::add));
                 added = properties.keySet().stream()
@@ -65,12 +66,6 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
     private final PropertyUses uses;
     private final ImportRules rules;
 
-    /** The application's lookups in its environment: at startup, later, and to create a bean in the refresh scope. */
-    private final Lookups atStartup = new Lookups();
-
-    private final Lookups afterStartup = new Lookups();
-    private final Map<String, Lookups> byRefreshedBean = new ConcurrentHashMap<>();
-
     /** The values with which Spring has created the beans; null while they load. */
     private volatile @Nullable Imported initial;
 
@@ -85,7 +80,6 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
         this.environment = rules.environment();
         this.uses = uses;
         this.rules = rules;
-        rules.marker().lookups().forEach(atStartup::add);
     }
 
     static Set<String> differences(Map<String, ?> before, Map<String, ?> after) {
@@ -108,18 +102,6 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
         unreliable = trial(values).failed();
     }
 
-    /** Returns an empty source that sees the application's lookups. A tool that lists all properties finds no name. */
-    RecordingSource recorder() {
-        return new RecordingSource(RecordingSource.LOOKUPS + location, Map.of(), name -> {
-            Set<String> refreshed = uses.refreshedBeansInCreation();
-            refreshed.forEach(bean ->
-                    byRefreshedBean.computeIfAbsent(bean, any -> new Lookups()).add(name));
-            if (refreshed.isEmpty()) {
-                (uses.hasStarted() ? afterStartup : atStartup).add(name);
-            }
-        });
-    }
-
     /** Applies the rules of an import, but does not try the properties. */
     Imported untried(ConfigEntries entries) {
         return withoutMessages(() -> rules.read(entries).imported());
@@ -138,41 +120,35 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
             ImportTrial trial = trial(candidate.imported());
             report(entries, candidate, trial, keys);
             restartKeys(candidate.imported(), trial).forEach(keys::needsRestart);
-            reportBindings(candidate.imported(), trial, keys);
             return accepted(candidate.imported(), trial);
         });
     }
 
     /**
-     * Reports which keys take effect, which are unknown, and which are secret or plain, so that tools may show them. A
-     * property is <i>read</i> if the trial has taken its value from this import. It is <i>wanted</i> if any code has
-     * asked for it, even if another source has answered.
+     * Reports which keys are unknown or unchecked, and which are secret or plain, so that tools may show them. A
+     * property is <i>read</i> if the trial has taken its value from this import. It is <i>wanted</i> if the trial or a
+     * condition has asked for it, even if another source has answered. Any other property is unknown if it lies below
+     * the prefix of a properties class. Elsewhere, the application may read it from the environment.
      */
     private void report(ConfigEntries entries, Candidate candidate, ImportTrial trial, KeyReport report) {
-        Map<String, String> keys = candidate.imported().keys();
         Imported values = candidate.imported();
+        Map<String, String> keys = values.keys();
         Set<String> read = trial.readBy(any -> true);
-        Set<String> secret =
-                values.withParts(keys.keySet().stream().filter(trial::isSecret).collect(Collectors.toSet()));
-        Set<String> wanted = values.withParts(keys.keySet().stream()
-                .filter(property -> trial.isWanted(property) || atStartup.find(property) || isReadAgain(property))
-                .collect(Collectors.toSet()));
-        // A read or a lookup reaches the import only if no source of higher precedence has the property.
-        report.inEffect(values
-                .withParts(keys.keySet().stream()
-                        .filter(property ->
-                                read.contains(property) || atStartup.find(property) || isReadAgain(property))
-                        .collect(Collectors.toSet()))
-                .stream()
+        Set<String> secret = values.withParts(trial::isSecret);
+        Set<String> wanted = values.withParts(property -> trial.isWanted(property) || wasUsedEarly(property));
+        Set<String> known = values.withParts(property -> wanted.contains(property) || !uses.isBelowAPrefix(property));
+        Predicate<String> isInEffect = property -> read.contains(property)
+                || (known.contains(property) && !trial.isWanted(property) && !trial.isOverridden(property));
+        report.inEffect(values.withParts(isInEffect).stream()
                 .filter(keys::containsKey)
-                .collect(Collectors.toMap(keys::get, candidate.imported().properties()::get)));
+                .collect(Collectors.toMap(keys::get, values.properties()::get)));
         candidate.ignored().forEach(report::unknown);
         keys.forEach((property, key) -> {
             if (secret.contains(property)) {
                 report.secret(entries.keys().contains(key) ? key : ConfigEntries.DOCUMENT);
             } else if (read.contains(property)) {
                 report.plain(key);
-            } else if (!wanted.contains(property)) {
+            } else if (!known.contains(property)) {
                 String as = property.equals(key) ? "" : " as " + property;
                 report.unknown(key, "unknown key; no @Value and no @ConfigurationProperties uses it" + as);
             }
@@ -180,22 +156,18 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
         if (candidate.isWhole() && read.containsAll(keys.keySet())) {
             report.plain(ConfigEntries.DOCUMENT);
         }
+        // An answer lists only the first keys, and a typo is among those that the application has not started with.
+        Set<String> old = requireNonNullElse(initial, Imported.NOTHING).keys().keySet();
+        keys.keySet().stream()
+                .filter(property ->
+                        trial.isUnchecked(property) || (known.contains(property) && !wanted.contains(property)))
+                .sorted(Comparator.<String, Boolean>comparing(old::contains).thenComparing(Comparator.naturalOrder()))
+                .map(keys::get)
+                .forEach(report::unchecked);
     }
 
-    /** Reports the keys that reach a library, and the beans that get the values that differ from the initial ones. */
-    private void reportBindings(Imported values, ImportTrial trial, KeyReport report) {
-        values.keys().forEach((property, key) -> {
-            if (trial.isUnchecked(property)) {
-                report.unchecked(key);
-            }
-        });
-        Imported first = initial;
-        if (first != null) {
-            beansThatRead(differences(first.properties(), values.properties()), first, trial).stream()
-                    .map(bean ->
-                            ScopedProxyUtils.isScopedTarget(bean) ? ScopedProxyUtils.getOriginalBeanName(bean) : bean)
-                    .forEach(report::rebinds);
-        }
+    private boolean wasUsedEarly(String property) {
+        return rules.marker().wasUsed(RecordingSource.canonical(property));
     }
 
     /** Returns the keys whose values differ from the initial ones, and that have a reader that keeps its value. */
@@ -218,34 +190,11 @@ final class ImportCodec implements ConfigCodec<ImportCodec.Imported> {
     private void addKeptKeys(Set<String> changed, Imported values, ImportTrial trial, Set<String> keys) {
         Set<String> kept = trial.readBy(reader -> !reader.followsChanges());
         values.keys().forEach((property, key) -> {
-            // Code that has asked the environment only at startup has probably kept the answer.
             if (changed.contains(property)
-                    && (kept.contains(property)
-                            || trial.isInLibrary(property)
-                            || rules.marker().wasUsed(RecordingSource.canonical(property))
-                            || (!trial.isWanted(property) && atStartup.find(property) && !isReadAgain(property)))) {
+                    && (kept.contains(property) || trial.isInLibrary(property) || wasUsedEarly(property))) {
                 keys.add(key);
             }
         });
-    }
-
-    private boolean isReadAgain(String property) {
-        return afterStartup.find(property)
-                || byRefreshedBean.values().stream().anyMatch(lookups -> lookups.find(property));
-    }
-
-    /** Returns the beans that a refresh must update because they use changed properties, or have used them. */
-    Set<String> beansThatRead(Set<String> changed, Imported before, ImportTrial after) {
-        Set<String> beans = new HashSet<>(after.beansThatRead(changed));
-        if (!after.has(changed)) {
-            beans.addAll(trial(before).beansThatRead(changed));
-        }
-        byRefreshedBean.forEach((bean, lookups) -> {
-            if (changed.stream().anyMatch(lookups::find)) {
-                beans.add(bean);
-            }
-        });
-        return beans;
     }
 
     ImportTrial trial(Imported values) {

@@ -41,6 +41,7 @@ import org.springframework.validation.Validator;
  * <p>Publishers see the problems that it returns, so these repeat no message that may contain a value.
  *
  * @param target creates the object to bind
+ * @param mayCreate whether the class is the application's, and has no {@linkplain StaticState static state}
  * @param isExact whether the new object is like the bean. If a factory method sets defaults, for example, it is not,
  *     and only the problems of single values count
  */
@@ -48,6 +49,7 @@ record BindingUse(
         ConfigurationProperties annotation,
         Supplier<Bindable<?>> target,
         CodeOrigin origin,
+        boolean mayCreate,
         List<Validator> validators,
         ConversionService conversion,
         boolean isExact,
@@ -56,7 +58,7 @@ record BindingUse(
 
     @Override
     public List<String> tryWith(ConfigurableEnvironment environment, Findings findings) {
-        LibraryObjects library = new LibraryObjects(origin, findings);
+        LibraryObjects library = new LibraryObjects(origin, mayCreate, findings);
         ValueProblems values = new ValueProblems(library, environment, findings.secrets()::add);
         BindHandler handler = annotation.ignoreUnknownFields()
                 ? values
@@ -64,9 +66,8 @@ record BindingUse(
         try {
             Binder binder = binder(environment, conversion);
             Bindable<?> object = target.get();
-            // Only the application's own class is created and validated. For a library's class, the handlers only
-            // convert the values.
-            if (origin.includes(object.getType().toClass())) {
+            // For a class that the check must not create, the handlers only convert the values.
+            if (mayCreate) {
                 binder.bindOrCreate(
                         annotation.prefix(),
                         object,

@@ -22,6 +22,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 public final class ImportTrial {
 
     private final Map<String, String> properties;
+    private final ConfigurableEnvironment copy;
     private final Set<String> problems = new LinkedHashSet<>();
     private final Set<PropertyUse> failed = new HashSet<>();
     private final PropertyUse.Findings findings = new PropertyUse.Findings();
@@ -56,7 +57,7 @@ public final class ImportTrial {
             List<PropertyUse> uses,
             Set<PropertyUse> unreliable) {
         this.properties = properties;
-        ConfigurableEnvironment copy = RecordingSource.copy(environment, imported -> {
+        this.copy = RecordingSource.copy(environment, imported -> {
             boolean isOwn = imported.getName().equals(source);
             (isOwn ? present : ofOthers).addAll(RecordingSource.imported(imported));
             return isOwn ? RecordingSource.ofReads(source, properties, lastReads) : imported;
@@ -68,7 +69,7 @@ public final class ImportTrial {
             record(use, use.tryWith(copy, findings), !unreliable.contains(use));
         }
         findSecondSpellings();
-        findPartsOfSecrets(copy);
+        findPartsOfSecrets();
     }
 
     /**
@@ -110,7 +111,7 @@ public final class ImportTrial {
     }
 
     /** The application may define a secret as a placeholder for a key of the import. */
-    private void findPartsOfSecrets(ConfigurableEnvironment copy) {
+    private void findPartsOfSecrets() {
         lastReads.clear();
         for (ConfigurationPropertyName secret : secrets) {
             try {
@@ -138,12 +139,11 @@ public final class ImportTrial {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the beans that have read one of some properties, and that a refresh can update. */
-    public Set<String> beansThatRead(Set<String> some) {
-        return reads.entrySet().stream()
-                .filter(use -> use.getValue().stream().anyMatch(some::contains))
-                .flatMap(use -> use.getKey().reader().bean().stream())
-                .collect(Collectors.toSet());
+    /** Returns whether a source of higher precedence has a property of the import. */
+    public boolean isOverridden(String property) {
+        lastReads.clear();
+        RecordingSource.unresolved(copy, property);
+        return lastReads.isEmpty();
     }
 
     /** Returns whether none of some properties is missing. A trial finds no reader of a missing one. */

@@ -21,7 +21,8 @@ import org.springframework.util.unit.DataSize;
 
 /**
  * Keeps the check of an import from passing new values to objects of libraries, such as a {@code HikariConfig}. Their
- * setters and constructors may load a driver or open a connection.
+ * setters and constructors may load a driver or open a connection. It also passes no value to a class with
+ * {@linkplain StaticState static state}.
  *
  * <p>Spring's binder calls this handler for each property. It still visits those of a library's object and converts
  * simple values, which finds typos and wrong types. The handler then drops each value, so the binder creates no such
@@ -32,13 +33,15 @@ final class LibraryObjects extends AbstractBindHandler {
     private static final int MAX_NESTING = 16;
 
     private final CodeOrigin application;
+    private final boolean mayCreateRoot;
     private final PropertyUse.Findings findings;
     private boolean hasDropped;
 
     /** The name of the last library object that the binder has entered. */
     private @Nullable ConfigurationPropertyName entered;
 
-    LibraryObjects(CodeOrigin application, PropertyUse.Findings findings) {
+    LibraryObjects(CodeOrigin application, boolean mayCreateRoot, PropertyUse.Findings findings) {
+        this.mayCreateRoot = mayCreateRoot;
         this.application = application;
         this.findings = findings;
     }
@@ -54,22 +57,33 @@ final class LibraryObjects extends AbstractBindHandler {
         if (!isInLibrary(name) && isLibraryObject(target.getType(), context)) {
             entered = name;
         }
-        return isInLibrary(name) ? (Bindable<T>) harmless(name, target, context) : target;
+        if (isKept(name)) {
+            return target;
+        }
+        if (!isInLibrary(name) && context.getDepth() > 0 && application.includes(elementOf(target.getType()))) {
+            // The binder may read this object as strings, and would then miss a Secret in it.
+            findings.secrets().add(name);
+        }
+        return (Bindable<T>) harmless(name, target, context);
     }
 
     @Override
     public @Nullable Object onSuccess(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
-        if (!isInLibrary(name)) {
+        if (isKept(name)) {
             return result;
         }
         hasDropped = true;
         // The check has not fully tried this value. And a library may keep the old value of its object's property.
         findings.unchecked().add(name);
-        if (!name.equals(entered)) {
+        if (isInLibrary(name) && !name.equals(entered)) {
             findings.inLibrary().add(name);
         }
         return null;
+    }
+
+    private boolean isKept(ConfigurationPropertyName name) {
+        return mayCreateRoot && !isInLibrary(name);
     }
 
     private boolean isInLibrary(ConfigurationPropertyName name) {
@@ -134,7 +148,7 @@ final class LibraryObjects extends AbstractBindHandler {
     }
 
     /** Returns the class of a type, or that of its innermost elements if it is a container such as a list. */
-    private static Class<?> elementOf(ResolvableType type) {
+    static Class<?> elementOf(ResolvableType type) {
         ResolvableType element = type;
         // The limit ends the search in a type that contains itself.
         for (int depth = 0; depth < MAX_NESTING; depth++) {

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import java.io.Reader;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -62,7 +61,7 @@ public record LogLevels() implements PropertyUse {
 
     @Override
     public Reader reader() {
-        return new Reader(Optional.empty(), false, true);
+        return new Reader(false, true);
     }
 
     /** Returns the levels by the names of their loggers. */

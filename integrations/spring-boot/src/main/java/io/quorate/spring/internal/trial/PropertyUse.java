@@ -2,7 +2,6 @@ package io.quorate.spring.internal.trial;
 
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -17,14 +16,13 @@ public interface PropertyUse {
     /**
      * Describes when a place reads its properties.
      *
-     * @param bean the bean that a refresh updates after they have changed
      * @param isNeededAtStart whether a problem here certainly fails the startup. A lazy bean may never be created
      * @param followsChanges whether the place uses a new value without a restart
      */
-    record Reader(Optional<String> bean, boolean isNeededAtStart, boolean followsChanges) {
+    record Reader(boolean isNeededAtStart, boolean followsChanges) {
 
         Reader neededIf(boolean condition) {
-            return new Reader(bean, isNeededAtStart && condition, followsChanges);
+            return new Reader(isNeededAtStart && condition, followsChanges);
         }
     }
 

@@ -23,7 +23,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -59,9 +58,8 @@ import org.springframework.validation.annotation.Validated;
  * <p>The constructor reads the bean definitions at startup, and creates none of these beans. Places that show only
  * later are added while checks run on other threads.
  *
- * <p>Each place has a {@link Reader} with three values: the bean that a refresh updates for it, if any; whether a
- * problem there certainly fails the startup; and whether it follows changes without a restart. A <i>refresh</i> is
- * Spring Cloud's way to bind a bean again, or to replace it.
+ * <p>Each place has a {@link Reader}, which says whether a problem there certainly fails the startup, and whether it
+ * follows changes without a restart. A <i>refresh</i> is Spring Cloud's way to bind a bean again, or to replace it.
  */
 public final class PropertyUses {
 
@@ -126,10 +124,7 @@ public final class PropertyUses {
                 actual = AopUtils.getTargetClass(beans.getBean(name));
             }
             if (actual != null && ClassUtils.getUserClass(actual) != declared && !isOfSpring(actual)) {
-                addMembers(
-                        ClassUtils.getUserClass(actual),
-                        false,
-                        new Reader(Optional.of(name).filter(any -> isRefreshed), false, isRefreshed));
+                addMembers(ClassUtils.getUserClass(actual), false, new Reader(false, isRefreshed));
             }
         });
         declaredTypes.clear();
@@ -138,8 +133,8 @@ public final class PropertyUses {
     /** Adds a string that Spring resolves, unless it is known. At startup, its reader keeps the result. */
     public void addResolved(String text) {
         if (texts.size() < MAX_TEXTS && !texts.contains(text)) {
-            boolean follows = hasStarted || !refreshedBeansInCreation().isEmpty();
-            addText("an annotation", text, TEXT, any -> {}, new Reader(Optional.empty(), false, follows));
+            boolean follows = hasStarted || inRefreshScope.stream().anyMatch(beans::isCurrentlyInCreation);
+            addText("an annotation", text, TEXT, any -> {}, new Reader(false, follows));
         }
     }
 
@@ -147,21 +142,12 @@ public final class PropertyUses {
         return uses;
     }
 
-    public boolean hasStarted() {
-        return hasStarted;
-    }
-
-    /** Returns the beans in the refresh scope that this thread is creating. */
-    public Set<String> refreshedBeansInCreation() {
-        return inRefreshScope.stream().filter(beans::isCurrentlyInCreation).collect(Collectors.toSet());
-    }
-
     public Binder binder(ConfigurableEnvironment environment) {
         return BindingUse.binder(environment, conversion);
     }
 
     /** Returns whether a refresh can replace a bean. Without a proxy, its users would keep the old one. */
-    public static boolean isInRefreshScope(ConfigurableListableBeanFactory beans, String name) {
+    private boolean isInRefreshScope(String name) {
         return ScopedProxyUtils.isScopedTarget(name)
                 && beans.containsBeanDefinition(name)
                 && "refresh".equals(beans.getMergedBeanDefinition(name).getScope());
@@ -176,13 +162,18 @@ public final class PropertyUses {
                 .orElse(false);
     }
 
+    /** Returns whether a property lies below the prefix of a properties class. An empty prefix does not count. */
+    public boolean isBelowAPrefix(String property) {
+        ConfigurationPropertyName name = RecordingSource.canonical(property);
+        return prefixes.keySet().stream().anyMatch(prefix -> !prefix.isEmpty() && prefix.isAncestorOf(name));
+    }
+
     private void add(String name, Class<?> type, RootBeanDefinition definition) {
-        boolean isRefreshed = mayRebind.isPresent() && isInRefreshScope(beans, name);
+        boolean isRefreshed = mayRebind.isPresent() && isInRefreshScope(name);
         if (isRefreshed) {
             inRefreshScope.add(name);
         }
         Reader ofValues = new Reader(
-                Optional.of(name).filter(any -> isRefreshed),
                 (definition.isSingleton() && !definition.isLazyInit()) || "refresh".equals(definition.getScope()),
                 isRefreshed || "request".equals(definition.getScope()));
         Method factory = definition.getResolvedFactoryMethod();
@@ -198,28 +189,31 @@ public final class PropertyUses {
                     RecordingSource.canonical(annotation.prefix()), beans.containsSingleton(name), Boolean::logicalOr);
             boolean isValueObject = definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT;
             CodeOrigin origin = CodeOrigin.of(type, factory);
-            // Own: the class is the application's, not a library's, so a check may create an object of it. Exact: that
-            // new object is like the bean, because no factory method or injected constructor has set it up.
+            // Own: the class is the application's, not a library's, and a check may create an object of it unless
+            // it has static state. Exact: that new object is like the bean, because no factory method or injected
+            // constructor has set it up.
             boolean isOwn = origin.includes(type);
+            boolean mayCreate = isOwn && !StaticState.isIn(type, origin);
             boolean isExact = isValueObject || (factory == null && hasDefaultConstructor(type));
             Supplier<Bindable<?>> target = () -> isValueObject
                     ? Bindable.of(type).withBindMethod(BindMethod.VALUE_OBJECT)
-                    : isOwn ? Bindable.ofInstance(blank(type)) : Bindable.of(type);
+                    : mayCreate ? Bindable.ofInstance(blank(type)) : Bindable.of(type);
             Reader reader = ofValues;
             if (mayRebind.isPresent() && definition.isSingleton()) {
                 // A library may have copied its properties at startup, as a pool or the web server does.
                 boolean rebinds = !isValueObject && mayRebind.get().test(name, type);
                 boolean follows = (rebinds && isOwn) || annotation.prefix().equals(BREAKERS);
-                reader = new Reader(Optional.of(name).filter(any -> rebinds), reader.isNeededAtStart(), follows);
+                reader = new Reader(reader.isNeededAtStart(), follows);
             }
             uses.add(new BindingUse(
                     annotation,
                     target,
                     origin,
+                    mayCreate,
                     validators(name, type),
                     conversion,
                     isExact,
-                    reader.neededIf(isExact && isOwn)));
+                    reader.neededIf(isExact && mayCreate)));
         }
     }
 
@@ -279,7 +273,6 @@ public final class PropertyUses {
                                     TEXT,
                                     parser.orElse(any -> {}),
                                     new Reader(
-                                            Optional.empty(),
                                             reader.isNeededAtStart() && parser.isPresent(),
                                             annotation.getType().equals(ClusterScheduled.class)));
                         }

@@ -17,9 +17,9 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * A property source that reports the names that the application looks up, whether it has them or not. That shows which
- * keys of a {@code quorate:} import are in use. The static methods find the sources of imports, and copy an environment
- * with other imported values, so that a check leaves the real one alone.
+ * A property source that reports the names that a condition or a check looks up, found or not. That shows which keys of
+ * a {@code quorate:} import are in use. The static methods find the sources of imports, and copy an environment with
+ * other imported values, so that a check leaves the real one alone.
  *
  * <p>Libraries such as Jasypt wrap all sources. So the starter finds its own by their names, and never by their
  * classes.
@@ -28,9 +28,6 @@ public final class RecordingSource extends MapPropertySource {
 
     /** Begins the location of an import, which is also the name of the source with its values. */
     public static final String IMPORT = "quorate:";
-
-    /** Precedes that location in the name of the source that records the lookups of the beans. */
-    public static final String LOOKUPS = "lookups for ";
 
     /** Precedes that location in the name of the source that records the lookups before any bean exists. */
     public static final String POSITION = "position of ";
@@ -67,13 +64,12 @@ public final class RecordingSource extends MapPropertySource {
                 : Set.of();
     }
 
-    /** Returns a copy of an environment with other sources for the imports. The application's lookups stay apart. */
+    /** Returns a copy of an environment with other sources for the imports. It records none of its lookups. */
     public static ConfigurableEnvironment copy(
             ConfigurableEnvironment environment, UnaryOperator<PropertySource<?>> imports) {
         MutablePropertySources sources = new MutablePropertySources();
         for (PropertySource<?> source : environment.getPropertySources()) {
             if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)
-                    && !source.getName().startsWith(LOOKUPS + IMPORT)
                     && !source.getName().startsWith(POSITION + IMPORT)) {
                 sources.addLast(isImport(source) ? imports.apply(source) : source);
             }

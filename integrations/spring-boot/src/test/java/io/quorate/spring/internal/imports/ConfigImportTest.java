@@ -21,8 +21,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.actuate.endpoint.Show;
-import org.springframework.boot.actuate.env.EnvironmentEndpoint;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -48,7 +46,6 @@ final class ConfigImportTest extends ImportFixture {
                     "greeting",
                     "waitSeconds",
                     "colours",
-                    "banner",
                     "digits",
                     "shipping",
                     "bank",
@@ -172,7 +169,7 @@ final class ConfigImportTest extends ImportFixture {
     void applicationRefusesValuesThatItCouldNotStartWith() throws InterruptedException {
         start(PRICES);
 
-        assertRefused(set("discuont", "5"), "discuont: unknown key");
+        assertThat(prices.check(set("discuont", "5")).uncheckedKeys()).containsExactly("discuont");
         assertRefused(set("shipping.max-dais", "5"), "shipping.max-dais: unknown key");
         assertRefused(set("discount", "five"), "discount: the value is not a valid int (Prices)");
         assertRefused(set("greeting", "hi").remove("discount"), "discount: missing");
@@ -190,7 +187,7 @@ final class ConfigImportTest extends ImportFixture {
         assertRefused(set("colours", "'+T(System).exit(1)+'"), "would run it as code");
         assertThat(prices.check(set("waitSeconds", "-3").set("colours", "a,b")).reasons())
                 .isEmpty();
-        assertRefused(set("wait-seconds", "3"), "unknown key");
+        assertThat(prices.check(set("wait-seconds", "3")).uncheckedKeys()).containsExactly("wait-seconds");
         assertRefused(set("stock.every", "often"), "the value is not valid (Shop.countStock)");
         assertThat(prices.check(set("stock.every", "5m")).reasons()).isEmpty();
         assertRefused(set("cleaner.days", "x"), "not a valid int");
@@ -204,17 +201,13 @@ final class ConfigImportTest extends ImportFixture {
     }
 
     @Test
-    void keyIsKnownIfItIsOverriddenOrLookedUp() throws InterruptedException {
-        ApplicationContext shop = start(PRICES, "--greeting=#{T(Math).abs(1)}");
-        assertThat(shop.getEnvironment().getProperty("banner")).isNull();
+    void keyIsKnownIfItIsOverriddenOrPartOfAnother() throws InterruptedException {
+        start(PRICES, "--greeting=#{T(Math).abs(1)}");
 
-        ConfigCheck check = prices.check(set("greeting", "moin")
-                .set("banner", "sale")
-                .set("bank.pin", "${digits}")
-                .set("digits", "1234"));
+        ConfigCheck check = prices.check(
+                set("greeting", "moin").set("bank.pin", "${digits}").set("digits", "1234"));
 
-        assertThat(check)
-                .hasToString("1 of 1 instances accept it; only a restart is certain to apply bank.pin, digits");
+        assertThat(check).hasToString("1 of 1 instances accept it; they may need a restart for bank.pin, digits");
         assertThat(check.plainKeys()).containsExactly("discount");
     }
 
@@ -241,14 +234,6 @@ final class ConfigImportTest extends ImportFixture {
                         .getBean(Shipping.class)
                         .getMaxDays())
                 .isEqualTo(3);
-    }
-
-    @Test
-    void listingOfAllPropertiesMakesNoKeyKnown() throws InterruptedException {
-        prices.publish(set("discuont", "1"));
-        new EnvironmentEndpoint(start(PRICES).getEnvironment(), List.of(), Show.ALWAYS).environment(null);
-
-        assertRefused(set("discuont", "2"), "unknown key");
     }
 
     @Test

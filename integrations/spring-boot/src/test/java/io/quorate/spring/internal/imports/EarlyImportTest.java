@@ -106,10 +106,7 @@ final class EarlyImportTest extends EarlyImportFixture {
     void conditionNeedsARestartAlthoughABeanIsRebound() throws InterruptedException {
         start(Flags.class, IMPORT);
 
-        assertThat(apply(set("shop.pool.size", "2"))).satisfies(instance -> {
-            assertThat(instance.rebound()).containsExactly("pool");
-            assertThat(instance.restartKeys()).containsExactly("shop.pool.size");
-        });
+        assertThat(apply(set("shop.pool.size", "2")).restartKeys()).containsExactly("shop.pool.size");
     }
 
     @Test

@@ -12,15 +12,24 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -32,12 +41,19 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportSelector;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.util.ClassUtils;
 
@@ -55,6 +71,16 @@ import org.springframework.util.ClassUtils;
  *       dot.
  *   <li>A list with {@code {cipher}} keeps its place. Spring Cloud would put it above all other sources.
  *   <li>It has limits of size.
+ * </ul>
+ *
+ * <p>Then the text changes, and the control calls Spring Cloud's {@link ContextRefresher}. The guide has the same list
+ * of intended differences.
+ *
+ * <ul>
+ *   <li>An import creates the beans of the refresh scope again at once, not at their next use.
+ *   <li>A removed key or section has no effect any more, as after a restart. Spring Cloud may keep its values.
+ *   <li>The {@code EnvironmentChangeEvent} names each changed key of the import, also if another source hides the
+ *       change. Its source is not the context. A revision that changes no key causes no refresh.
  * </ul>
  */
 final class ImportDifferentialTest extends EarlyImportFixture {
@@ -81,6 +107,9 @@ final class ImportDifferentialTest extends EarlyImportFixture {
             List.of("spring.datasource.url", "jdbc:h2:mem:orders", "jdbc:h2:mem:${shop.host:x}"),
             List.of("management.endpoints.web.exposure.include", "stock", "*", "health"),
             List.of("logging.level.generated", "debug", "${level:error}"));
+
+    private static final List<String> PROFILES =
+            List.of("prod", "dev,eu", "prod & !eu", "default", "!prod", "${stage:prod}", "!${stage:dev}");
 
     @ConfigurationProperties("shop")
     record Settings(
@@ -127,8 +156,90 @@ final class ImportDifferentialTest extends EarlyImportFixture {
         }
     }
 
+    @ConfigurationProperties("shop")
+    static class WithSetters implements InitializingBean {
+        volatile String url = "";
+        volatile String mode = "";
+        final AtomicInteger initializations = new AtomicInteger();
+
+        void setUrl(String url) {
+            this.url = url;
+        }
+
+        void setMode(String mode) {
+            this.mode = mode;
+        }
+
+        @Override
+        public void afterPropertiesSet() {
+            initializations.incrementAndGet();
+        }
+    }
+
+    /** Has a bean in the refresh scope for each way to get a value, and records what a change does. */
     @Configuration(proxyBeanMethods = false)
-    @Import({Shop.class, DataSourceOfBoot.class})
+    @EnableConfigurationProperties(WithSetters.class)
+    static class Refreshed {
+        final List<String> events = new CopyOnWriteArrayList<>();
+        final Set<String> keys = new ConcurrentSkipListSet<>();
+        final Set<String> destroyed = new ConcurrentSkipListSet<>();
+
+        @Bean
+        @RefreshScope
+        Copy byValue(@Value("${shop.url:none}") String url) {
+            return new Copy("byValue", url, destroyed);
+        }
+
+        @Bean
+        @RefreshScope
+        Copy byEnvironment(Environment environment) {
+            return new Copy("byEnvironment", environment.getProperty("shop.mode", ""), destroyed);
+        }
+
+        @Bean
+        @RefreshScope
+        Copy byProvider(ObjectProvider<WithSetters> settings) {
+            return new Copy("byProvider", "binding " + settings.getObject().initializations, destroyed);
+        }
+
+        @Bean
+        @RefreshScope
+        Copy unrelated() {
+            return new Copy("unrelated", "", destroyed);
+        }
+
+        @EventListener({EnvironmentChangeEvent.class, RefreshScopeRefreshedEvent.class})
+        void on(ApplicationEvent event) {
+            events.add(event.getClass().getSimpleName() + " after destroying " + destroyed);
+            if (event instanceof EnvironmentChangeEvent change) {
+                keys.addAll(change.getKeys());
+            }
+        }
+    }
+
+    static class Copy implements DisposableBean {
+        private final String name;
+        private final String value;
+        private final Set<String> destroyed;
+
+        Copy(String name, String value, Set<String> destroyed) {
+            this.name = name;
+            this.value = value;
+            this.destroyed = destroyed;
+        }
+
+        String value() {
+            return value;
+        }
+
+        @Override
+        public void destroy() {
+            destroyed.add(name);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @Import({Shop.class, Refreshed.class, DataSourceOfBoot.class})
     static class WithDatabase {}
 
     static LongStream seeds() {
@@ -157,21 +268,62 @@ final class ImportDifferentialTest extends EarlyImportFixture {
                 "--spring.profiles.active=" + oneOf(random, List.of("", "prod", "dev", "prod,eu")),
                 oneOf(random, List.of("--shop.host=b", "--PAY_HOST=pay", "--shop.zones=x,y", "--name=Ann"))));
 
-        String first = publish(text(random, isYaml), file);
-        Map<String, Object> expected;
+        List<String> sections = Stream.generate(() -> oneOf(random, PROFILES))
+                .limit(random.nextInt(3))
+                .toList();
+        compare("seed " + seed, text(random, isYaml, sections), text(random, isYaml, sections), file, arguments);
+    }
+
+    private void compare(String seed, String first, String second, Path file, List<String> arguments)
+            throws IOException, InterruptedException {
+        String input = seed + ":\n" + first + "\nand then:\n" + second;
+        publish(first, file);
+        Map<String, Object> atStart;
+        Map<String, Object> refreshed;
+        Set<String> keys;
         try (ConfigurableApplicationContext control = startWith("file:" + file, arguments)) {
-            expected = everything(control);
+            atStart = everything(control);
+            Files.writeString(file, second);
+            keys = new HashSet<>(control.getBean(ContextRefresher.class).refresh());
+            // Spring Cloud also names the elements of a list that a later section hides.
+            keys.removeIf(key -> key.startsWith("shop.zones[") && second.contains("---"));
+            refreshed = beansAndEvents(control);
         }
         ConfigurableApplicationContext shop = startWith(IMPORT, arguments);
-        assertThat(everything(shop)).as("seed %d:%n%s", seed, first).isEqualTo(expected);
+        assertThat(everything(shop)).as(input).isEqualTo(atStart);
+        Map<String, ?> before = imported(shop);
 
-        String second = publish(text(random, isYaml), file);
-        assertThat(awaitRevision(2).refusal()).as("seed %d:%n%s", seed, second).isEmpty();
-        try (ConfigurableApplicationContext control = startWith("file:" + file, arguments)) {
-            assertThat(properties(shop)).as("seed %d:%n%s", seed, second).isEqualTo(properties(control));
+        publish(second, file);
+        assertThat(awaitRevision(2).refusal()).as(input).isEmpty();
+        assertThat(beansAndEvents(shop)).as(input).containsExactlyInAnyOrderEntriesOf(refreshed);
+        assertThat(shop.getBean(Refreshed.class).keys)
+                .as(input)
+                .containsAll(keys)
+                .isEqualTo(ImportCodec.differences(before, imported(shop)));
+        try (ConfigurableApplicationContext restarted = startWith("file:" + file, arguments)) {
+            assertThat(properties(shop)).as(input).isEqualTo(properties(restarted));
             shop.getBean(ContextRefresher.class).refresh();
-            assertThat(properties(shop)).as("seed %d, refreshed", seed).isEqualTo(properties(control));
+            assertThat(properties(shop)).as("refreshed, %s", input).isEqualTo(properties(restarted));
         }
+    }
+
+    private static Map<String, ?> imported(ConfigurableApplicationContext shop) {
+        return shop.getEnvironment().getPropertySources().stream()
+                .filter(source -> source.getName().startsWith("quorate:"))
+                .map(source -> Map.copyOf(((MapPropertySource) source).getSource()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static Map<String, Object> beansAndEvents(ConfigurableApplicationContext shop) {
+        Map<String, Object> seen = new TreeMap<>();
+        seen.put("events", List.copyOf(shop.getBean(Refreshed.class).events));
+        List.of("byValue", "byEnvironment", "byProvider", "unrelated")
+                .forEach(bean -> seen.put(bean, shop.getBean(bean, Copy.class).value()));
+        seen.put("bound", shop.getBean(Settings.class));
+        seen.put("@Value", shop.getBean(Shop.class).text);
+        List.of("gifts", "fast", "stock").forEach(bean -> seen.put(bean, shop.containsBean(bean)));
+        return seen;
     }
 
     private ConfigurableApplicationContext startWith(String location, List<String> arguments) {
@@ -181,21 +333,18 @@ final class ImportDifferentialTest extends EarlyImportFixture {
         return start(WithDatabase.class, "", all.toArray(String[]::new));
     }
 
-    private String publish(String text, Path file) throws IOException, InterruptedException {
+    private void publish(String text, Path file) throws IOException, InterruptedException {
         Files.writeString(file, text);
         ConfigEntries entries = ConfigEntries.ofText(
                 file.toString().endsWith(".yml")
                         ? Map.of(ConfigEntries.DOCUMENT, text)
                         : PlainText.parsePropertiesAsSpring(text.getBytes(UTF_8)));
         prices.publish(ConfigUpdate.replaceAll(entries).force());
-        return text;
     }
 
     private static Map<String, Object> everything(ConfigurableApplicationContext shop) {
         Map<String, Object> seen = properties(shop);
-        seen.put("bound", shop.getBean(Settings.class));
-        seen.put("@Value", shop.getBean(Shop.class).text);
-        List.of("gifts", "fast", "stock").forEach(bean -> seen.put(bean, shop.containsBean(bean)));
+        seen.putAll(beansAndEvents(shop));
         // The name of Spring Boot's default database is random.
         seen.put("database", shop.getBean(HikariDataSource.class).getJdbcUrl().replaceAll("[-0-9a-f]{36}", ""));
         // A logger without a level may have been garbage collected.
@@ -207,6 +356,8 @@ final class ImportDifferentialTest extends EarlyImportFixture {
     private static Map<String, Object> properties(ConfigurableApplicationContext shop) {
         Map<String, Object> seen = new TreeMap<>();
         seen.put("binder", Binder.get(shop.getEnvironment()).bindOrCreate("shop", Settings.class));
+        WithSetters bean = shop.getBean(WithSetters.class);
+        seen.put("setters", List.of(bean.url, bean.mode));
         for (List<String> row : VALUES) {
             try {
                 seen.put(row.get(0), String.valueOf(shop.getEnvironment().getProperty(row.get(0))));
@@ -217,12 +368,10 @@ final class ImportDifferentialTest extends EarlyImportFixture {
         return seen;
     }
 
-    private static String text(SplittableRandom random, boolean isYaml) {
-        StringBuilder text = new StringBuilder(section(random, isYaml, 70));
-        for (int more = random.nextInt(3); more > 0; more--) {
-            String profiles = oneOf(
-                    random,
-                    List.of("prod", "dev,eu", "prod & !eu", "default", "!prod", "${stage:prod}", "!${stage:dev}"));
+    /** Both texts have the same sections, and none is empty, because Spring Cloud would keep one that disappears. */
+    private static String text(SplittableRandom random, boolean isYaml, List<String> sections) {
+        StringBuilder text = new StringBuilder(section(random, isYaml, 70)).append("shop.hosts.us: us\n");
+        for (String profiles : sections) {
             // In a properties file, this repeats keys.
             text.append(isYaml ? "---\nspring.config.activate.on-profile: '" + profiles + "'\n" : "")
                     .append(section(random, isYaml, 40));

@@ -1,15 +1,18 @@
 package io.quorate.spring.internal.imports;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.Key;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Rollout;
 import io.quorate.job.JobControl;
 import io.quorate.job.ScheduledJob;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spring.ClusterScheduled;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -32,9 +36,12 @@ import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.util.Assert;
 
 /** The beans follow changes, and the status names the keys that they do not follow. */
@@ -209,12 +216,14 @@ final class ImportRefreshTest extends ImportFixture {
                 .set("currency", "CHF")
                 .remove("greeting")
                 .setAll(Map.of("discount", "5", "tax", "7", "shipping.days", "4"));
-        List<String> kept = List.of("currency", "greeting", "report", "switches.checkout-enabled");
+        List<String> kept = List.of("greeting", "report", "switches.checkout-enabled");
 
         assertThat(prices.check(update).restartKeys()).containsExactlyElementsOf(kept);
         assertThat(apply(update).restartKeys()).isEqualTo(kept);
         assertThat(apply(set("discount", "6")).restartKeys()).isEqualTo(kept);
-        assertThat(prices.status().toString()).startsWith("0 of 1 instances run revision 3");
+        assertThat(prices.status().toString())
+                .startsWith("1 of 1 instances accepted revision 3; ")
+                .endsWith(" may need a restart for greeting, report, switches.checkout-enabled");
 
         assertThat(apply(ConfigUpdate.rollbackTo(1)).runs(4)).isTrue();
     }
@@ -239,22 +248,134 @@ final class ImportRefreshTest extends ImportFixture {
     }
 
     @Test
-    void refreshTouchesOnlyTheBeansWhoseKeysChanged() throws InterruptedException {
+    void changeReplacesTheWholeScope() throws InterruptedException {
         ApplicationContext context = start(Shop.class, IMPORT);
         Shop shop = context.getBean(Shop.class);
         shop.created.clear();
 
         apply(set("discount", "5"));
-        assertThat(shop.created).containsExactly("discount");
+        assertThat(shop.created).containsExactlyInAnyOrder("discount", "tax", "label");
         assertThat(shop.events).containsExactly(Set.of("shop.discount"));
-        assertThat(context.getBean(Shipping.class).initializations).isOne();
+        assertThat(context.getBean(Shipping.class).initializations).isEqualTo(2);
 
         apply(set("tax", "7"));
         apply(set("shipping.days", "4"));
-        assertThat(shop.created).containsExactly("discount", "tax", "label");
         assertThat(context.getBean(IntSupplier.class).getAsInt()).isEqualTo(5);
         assertThat(context.getBean(LongSupplier.class).getAsLong()).isEqualTo(7);
         assertThat(context.getBean("label", Supplier.class).get()).isEqualTo("4 post null [eu] {root=0} 1");
+    }
+
+    static class WithProvider extends Plain {
+        @Bean
+        @RefreshScope
+        IntSupplier size(ObjectProvider<Pool> pool) {
+            int size = pool.getObject().getSize();
+            return () -> size;
+        }
+    }
+
+    @Test
+    void beanWithAnObjectProviderFollowsChanges() throws InterruptedException {
+        IntSupplier size = start(WithProvider.class, IMPORT).getBean(IntSupplier.class);
+
+        for (int next = 2; next <= 4; next++) {
+            apply(set("pool.size", String.valueOf(next)));
+            assertThat(size.getAsInt()).isEqualTo(next);
+        }
+    }
+
+    static class Report {
+        private final List<String> heard;
+
+        Report(List<String> heard) {
+            this.heard = heard;
+        }
+
+        @Scheduled(cron = "0 0 0 1 1 *")
+        void print() {}
+
+        @EventListener
+        void on(String event) {
+            heard.add(event);
+        }
+    }
+
+    @EnableScheduling
+    static class Reports extends Jobs {
+        final List<String> heard = new CopyOnWriteArrayList<>();
+
+        @Bean
+        @RefreshScope
+        IntSupplier first(@Value("${shop.discount:0}") int discount) {
+            Assert.state(discount != 13, "unlucky");
+            return () -> discount;
+        }
+
+        @Bean
+        @RefreshScope
+        Report report() {
+            return new Report(heard);
+        }
+
+        @Bean
+        @Lazy
+        @RefreshScope
+        Report lazyReport() {
+            return new Report(heard);
+        }
+
+        @Bean
+        @Lazy
+        @RefreshScope
+        LongSupplier neverUsed() {
+            throw new IllegalStateException("a refresh must not create this bean");
+        }
+    }
+
+    @Test
+    void schedulesAndListenersSurviveARefresh() throws InterruptedException {
+        ApplicationContext shop = start(Reports.class, IMPORT, "--shop.stock=0 0 0 1 1 *");
+        shop.getBean("lazyReport", Report.class).print();
+        List<String> heard = shop.getBean(Reports.class).heard;
+
+        // A bean that fails must not stop the schedules of the others.
+        for (String discount : List.of("1", "13", "2")) {
+            assertThat(apply(set("discount", discount)).problem().isPresent()).isEqualTo(discount.equals("13"));
+
+            assertThat(shop.getBean(ScheduledTaskHolder.class).getScheduledTasks())
+                    .hasSize(2);
+            heard.clear();
+            shop.publishEvent(discount);
+            assertThat(heard).containsExactly(discount, discount);
+            await().atMost(LIMIT).until(() -> instancesOfJob() == 1);
+        }
+    }
+
+    @Test
+    void flagThatNoRequestHasReadIsAcceptedWithAWarning() throws InterruptedException {
+        Environment environment = start(Shop.class, IMPORT).getEnvironment();
+
+        assertThat(prices.check(set("sale", "true")))
+                .hasToString("1 of 1 instances accept it; warning: unchecked, so a typo may pass: sale");
+        assertThat(apply(set("sale", "true")).ignoredKeys()).isEmpty();
+        assertThat(environment.getProperty("shop.sale")).isEqualTo("true");
+
+        // A lookup does not change the answer.
+        assertThat(environment.getProperty("shop.shipping.express")).isNull();
+        assertRefused(set("shipping.express", "true"), "unknown key");
+        assertThat(prices.check(set("sale", "false")).uncheckedKeys()).containsExactly("sale");
+    }
+
+    @Test
+    void flagCanBeRolledOutUnlessItIsOverridden() throws InterruptedException {
+        start(Shop.class, IMPORT, "--shop.gifts=false");
+        List<String> progress = new CopyOnWriteArrayList<>();
+        Rollout plan = Rollout.inSteps("1").bake(Duration.ofMillis(1)).onProgress(progress::add);
+
+        assertThat(prices.rollOut(set("sale", "true"), plan).revision()).isOne();
+        assertThat(progress).anyMatch(line -> line.contains("a typo may pass: sale"));
+        assertThatThrownBy(() -> prices.rollOut(set("gifts", "true"), plan))
+                .hasMessageContaining("no running instance uses");
     }
 
     @Test

@@ -84,7 +84,7 @@ final class LibraryObjectsTest extends ImportFixture {
 
             assertThat(System.clearProperty(CREATED)).as(object).isNull();
             assertThat(check.reasons()).isEmpty();
-            assertThat(check.toString()).contains("unchecked: " + driver + ", " + registry);
+            assertThat(check.toString()).contains("a typo may pass: " + driver + ", " + registry);
         }
     }
 
@@ -127,15 +127,14 @@ final class LibraryObjectsTest extends ImportFixture {
     }
 
     @Test
-    void statusSaysOnlyThatALibraryObjectWasRebound() throws InterruptedException {
+    void statusSaysThatALibraryObjectMayNeedARestart() throws InterruptedException {
         HikariConfig config = start(Shop.class, IMPORT).getBean("config", HikariConfig.class);
 
         Instance instance = apply(set("config.maximum-pool-size", "3"));
 
         assertThat(config.getMaximumPoolSize()).isEqualTo(3);
         assertThat(instance.runs(1)).isFalse();
-        assertThat(prices.status().toString())
-                .endsWith("only a restart is certain to apply config.maximum-pool-size; rebound: config");
+        assertThat(prices.status().toString()).endsWith("may need a restart for config.maximum-pool-size");
     }
 
     @Test
