@@ -78,7 +78,7 @@ final class StaticState {
                             || type.getSimpleName().startsWith("Synchronized")
                             || type.getSimpleName().equals("SetFromMap"));
         }
-        return value instanceof ThreadLocal<?> || type.getPackageName().equals("java.util.concurrent.atomic");
+        return type.getPackageName().equals("java.util.concurrent.atomic");
     }
 
     /** Omits the fields that a compiler or a coverage tool has added. */
