@@ -46,6 +46,8 @@ final class WrongDatabaseTest {
             "a --reason test",
             "breaker override",
             "a disabled --reason test",
+            "semaphore override",
+            "a 0 --reason test",
             "config publish",
             "a b=c --dry-run");
 
