@@ -2,9 +2,12 @@ package io.quorate.embedded.sim.recipes;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.SessionId;
 import io.quorate.config.ConfigEntries;
+import io.quorate.config.storage.OrderlyStops;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.embedded.sim.StoredConfig;
 import io.quorate.embedded.sim.recipes.ConfigCall.Kind;
@@ -230,13 +233,26 @@ final class ConfigTruth {
         }
         if (!head.rollout().isEmpty() && (isPromotion || next.rollout().equals(head.rollout()))) {
             ConfigCall rollout = creatorOf(canary);
-            if (rollout.isHarmful()) {
+            if (rollout.isHarmful() && !replacesStoppedInstances(next)) {
                 require(!wanting.isEmpty(), "HarmIsWithdrawn", rollout + " continues with " + next);
             } else {
                 wanting.add(rollout);
             }
         }
         return wanting;
+    }
+
+    /**
+     * Returns whether a rollout only repeats its step, because an instance has announced its shutdown. That instance
+     * may have stopped before it could notice any harm.
+     */
+    private boolean replacesStoppedInstances(Head next) {
+        Entry marker = requireNonNull(engine.committed(ROOT.child(head.rollout()), next.index()));
+        OrderlyStops stops =
+                new OrderlyStops(marker.optionalValue().map(Bytes::utf8).orElse(""));
+        return next.canary() != 0
+                && next.sessions().size() <= head.sessions().size()
+                && head.sessions().stream().map(SessionId::new).anyMatch(stops::contains);
     }
 
     /** Returns the call that has created a revision. */

@@ -53,7 +53,7 @@ public enum RecipeBug {
             "first.filter(order::contains).ifPresent(",
             "first.flatMap(other -> order.stream().filter(own::contains).findFirst()).ifPresent("),
     /** A client that stops waiting leaves its ticket behind. */
-    GIVING_UP_KEEPS_THE_TICKET(Source.LOCAL_QUEUE, "release(ticket); if (first) {", "if (first) {"),
+    GIVING_UP_KEEPS_THE_TICKET(Source.LOCAL_QUEUE, "waiter.removal = release(ticket); if (first) {", "if (first) {"),
     /** A client whose turn has come gets the lock even if its ticket is gone. */
     OWNER_IS_NOT_CHECKED_AFTER_THE_WAIT(
             Source.TRACKER,
@@ -138,7 +138,7 @@ public enum RecipeBug {
     /** A latch competes only once. */
     NO_REQUEUE_AFTER_A_TERM(Source.LATCH, "else { candidacy.enter(); }", ""),
     /** A closed latch stays in the queue. */
-    CLOSE_DOES_NOT_LEAVE(Source.LATCH, "candidacy.leave();", ""),
+    CLOSE_DOES_NOT_LEAVE(Source.LATCH, "dequeued = candidacy.leave();", "dequeued = left;"),
     /** A listener learns the end of a term only if it was lost. */
     STEPPING_DOWN_IS_NOT_REPORTED(
             Source.LATCH, "endTerm(term, cause);", "if (cause != LossCause.RELEASED) { endTerm(term, cause); }"),
