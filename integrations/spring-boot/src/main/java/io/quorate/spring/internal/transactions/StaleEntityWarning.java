@@ -47,7 +47,7 @@ public final class StaleEntityWarning {
                 beans.getBeansOfType(EntityManagerFactory.class, false, true).values()) {
             Set<Class<?>> cached = Set.of();
             Set<Class<?>> immutable = Set.of();
-            if (Transactions.isPresent("org.hibernate.SessionFactory")) {
+            if (isPresent("org.hibernate.SessionFactory")) {
                 cached = HibernateEntities.matching(factory, HibernateEntities.CACHED);
                 immutable = HibernateEntities.matching(factory, HibernateEntities.IMMUTABLE);
             }
@@ -89,14 +89,15 @@ public final class StaleEntityWarning {
     }
 
     private static boolean hasBean(ListableBeanFactory beans, String className) {
-        return Transactions.isPresent(className)
-                && beans.getBeanNamesForType(
-                                        ClassUtils.resolveClassName(
-                                                className, StaleEntityWarning.class.getClassLoader()),
-                                        false,
-                                        false)
-                                .length
-                        > 0;
+        if (!isPresent(className)) {
+            return false;
+        }
+        Class<?> type = ClassUtils.resolveClassName(className, StaleEntityWarning.class.getClassLoader());
+        return beans.getBeanNamesForType(type, false, false).length > 0;
+    }
+
+    private static boolean isPresent(String className) {
+        return ClassUtils.isPresent(className, StaleEntityWarning.class.getClassLoader());
     }
 
     /** A class of its own, because Hibernate is optional. */
