@@ -7,7 +7,6 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.config.ConfigEntries;
-import io.quorate.config.storage.OrderlyStops;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.embedded.sim.StoredConfig;
 import io.quorate.embedded.sim.recipes.ConfigCall.Kind;
@@ -248,11 +247,11 @@ final class ConfigTruth {
      */
     private boolean replacesStoppedInstances(Head next) {
         Entry marker = requireNonNull(engine.committed(ROOT.child(head.rollout()), next.index()));
-        OrderlyStops stops =
-                new OrderlyStops(marker.optionalValue().map(Bytes::utf8).orElse(""));
+        List<String> stops =
+                marker.optionalValue().map(Bytes::utf8).orElse("").lines().toList();
         return next.canary() != 0
                 && next.sessions().size() <= head.sessions().size()
-                && head.sessions().stream().map(SessionId::new).anyMatch(stops::contains);
+                && head.sessions().stream().anyMatch(session -> stops.contains(new SessionId(session).toString()));
     }
 
     /** Returns the call that has created a revision. */
