@@ -162,7 +162,8 @@ final class LeaderWorkload implements Workload {
             }
             if (steps > 0) {
                 client.later(50, () -> expectEnd(leadership, steps - 1));
-            } else if (leadership.isHeld()) {
+            } else if (leadership.isHeld() && requireNonNull(owner).state() != RecipeState.CLOSED) {
+                // A closed election leads until its task ends.
                 engine.violated(
                         "StoppedTaskHandsOver", client.name() + " keeps " + leadership + " beyond the close timeout");
             }
