@@ -506,7 +506,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
             try {
                 quorate = openLazily(uri);
             } catch (QuorateException e) {
-                // An interrupt ends the start of a member with an unchecked exception.
+                // A member that is interrupted at startup throws an unchecked exception.
                 if (Thread.interrupted()) {
                     throw (InterruptedException) new InterruptedException(e.getMessage()).initCause(e);
                 }

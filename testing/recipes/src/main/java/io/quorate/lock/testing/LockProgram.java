@@ -12,7 +12,7 @@ import java.util.concurrent.locks.Lock;
 /** A thread that runs the steps of a generated program on some {@link Locks}, and records the result of each step. */
 final class LockProgram implements AutoCloseable {
 
-    /** What a block locks. {@code BOTH} is the locks {@code A} and {@code B} as one. */
+    /** The lock of a block. {@code BOTH} is the locks {@code A} and {@code B} as one. */
     enum Target {
         A,
         B,
