@@ -85,6 +85,11 @@
         </dependency>
         <dependency>
           <groupId>io.quorate</groupId>
+          <artifactId>quorate-testing</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.quorate</groupId>
           <artifactId>quorate-test-support</artifactId>
           <scope>test</scope>
         </dependency>

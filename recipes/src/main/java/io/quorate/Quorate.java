@@ -310,7 +310,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     public CommitResult commit(Commit commit) throws InterruptedException {
         requireNonNull(commit, "commit");
         return context.awaitChange(
-                "the commit", "read before retrying", () -> context.call(session -> session.commit(commit)));
+                describe(commit), "read before retrying", () -> context.call(session -> session.commit(commit)));
     }
 
     /**
@@ -319,7 +319,11 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      */
     public CompletableFuture<CommitResult> commitAsync(Commit commit) {
         requireNonNull(commit, "commit");
-        return context.onCallbackExecutor(context.call(session -> session.commit(commit)));
+        return context.changeAsync(describe(commit), () -> context.call(session -> session.commit(commit)));
+    }
+
+    private static String describe(Commit commit) {
+        return "writing " + commit.ops().get(0).key();
     }
 
     /**
@@ -336,7 +340,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     /** Reads the latest value of a key without blocking. The future completes on the callback executor. */
     public CompletableFuture<Optional<Entry>> getAsync(Key key) {
         requireNonNull(key, "key");
-        return context.onCallbackExecutor(context.call(session -> session.get(key, Read.LATEST)));
+        return context.readAsync("reading " + key, () -> context.call(session -> session.get(key, Read.LATEST)));
     }
 
     /**

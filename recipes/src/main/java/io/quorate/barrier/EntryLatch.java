@@ -74,7 +74,7 @@ final class EntryLatch implements DistributedCountDownLatch {
 
     @Override
     public CompletableFuture<Void> countDownAsync(String part) {
-        return context.onCallbackExecutor(committing(counting(part)));
+        return context.changeAsync("counting down '" + part + "' of " + this, () -> committing(counting(part)));
     }
 
     private Commit counting(String part) {
@@ -156,7 +156,7 @@ final class EntryLatch implements DistributedCountDownLatch {
 
     @Override
     public CompletableFuture<Integer> getCountAsync() {
-        return context.onCallbackExecutor(reading().thenApply(this::count));
+        return context.readAsync("reading the parts of " + this, () -> reading().thenApply(this::count));
     }
 
     private int count(Collection<String> counted) {
@@ -170,7 +170,7 @@ final class EntryLatch implements DistributedCountDownLatch {
 
     @Override
     public CompletableFuture<SortedSet<String>> countedPartsAsync() {
-        return context.onCallbackExecutor(reading());
+        return context.readAsync("reading the parts of " + this, this::reading);
     }
 
     private CompletableFuture<SortedSet<String>> reading() {
@@ -194,7 +194,7 @@ final class EntryLatch implements DistributedCountDownLatch {
 
     @Override
     public CompletableFuture<Void> resetAsync() {
-        return context.onCallbackExecutor(resetting());
+        return context.changeAsync("resetting " + this, this::resetting);
     }
 
     private CompletableFuture<Void> resetting() {

@@ -7,6 +7,7 @@ import io.quorate.Subscription;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.AuditLog;
+import io.quorate.recipe.CallInterceptor;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Session;
@@ -45,6 +46,7 @@ final class ClientContext implements RecipeContext {
     private final Events events;
     private final CloseActions closeActions;
     private final AuditLog auditLog;
+    private final boolean isForParts;
 
     /** The context from which this one was derived; {@code null} for the root. */
     private final @Nullable ClientContext parent;
@@ -53,7 +55,7 @@ final class ClientContext implements RecipeContext {
     private final ReentrantLock creating = new ReentrantLock();
 
     ClientContext(Services services, Events events, CloseActions closeActions, AuditLog auditLog) {
-        this(services, events, closeActions, auditLog, null);
+        this(services, events, closeActions, auditLog, null, false);
     }
 
     private ClientContext(
@@ -61,13 +63,15 @@ final class ClientContext implements RecipeContext {
             Events events,
             CloseActions closeActions,
             AuditLog auditLog,
-            @Nullable ClientContext parent) {
+            @Nullable ClientContext parent,
+            boolean isForParts) {
         this.services = services;
         this.sessions = services.sessions();
         this.events = events;
         this.closeActions = closeActions;
         this.auditLog = auditLog;
         this.parent = parent;
+        this.isForParts = isForParts;
     }
 
     SessionSource sessions() {
@@ -111,7 +115,14 @@ final class ClientContext implements RecipeContext {
             throws InterruptedException {
         requireNonNull(timeout, "timeout");
         ensureNotInEventLoop();
-        return Await.within(timeout, sessions, operation, onTimeout);
+        T result = Await.within(timeout, sessions, operation, onTimeout);
+        interceptor().beforeResult(result);
+        return result;
+    }
+
+    @Override
+    public CallInterceptor interceptor() {
+        return isForParts ? CallInterceptor.NONE : sessions.interceptor();
     }
 
     @Override
@@ -202,12 +213,12 @@ final class ClientContext implements RecipeContext {
     @Override
     public RecipeContext forParts() {
         // A part is a recipe within another one, which emits its events and closes it. These close actions never run.
-        return new ClientContext(services, Events.NONE, new CloseActions(), auditLog, this);
+        return new ClientContext(services, Events.NONE, new CloseActions(), auditLog, this, true);
     }
 
     /** Returns a context of the same client whose actions are those of a named operator. */
     ClientContext forOperator(String name, String reason) {
-        return new ClientContext(services, events, closeActions, auditLog.forOperator(name, reason), this);
+        return new ClientContext(services, events, closeActions, auditLog.forOperator(name, reason), this, isForParts);
     }
 
     @Override

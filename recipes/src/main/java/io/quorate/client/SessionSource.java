@@ -8,6 +8,7 @@ import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
 import io.quorate.SessionId;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.CallInterceptor;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
@@ -53,6 +54,7 @@ final class SessionSource {
     private final AtomicReference<@Nullable OpeningSession> latest = new AtomicReference<>();
 
     private final List<Consumer<Session>> beforeClose = new CopyOnWriteArrayList<>();
+    private volatile CallInterceptor interceptor = CallInterceptor.NONE;
     private volatile boolean closed;
 
     /**
@@ -187,6 +189,11 @@ final class SessionSource {
     private @Nullable Session latestSession() {
         OpeningSession known = latest.get();
         return known == null ? null : known.ifThere();
+    }
+
+    /** Returns the interceptor that the latest session has supplied. */
+    CallInterceptor interceptor() {
+        return interceptor;
     }
 
     Backend backend() {
@@ -335,6 +342,7 @@ final class SessionSource {
     private void begin(OpeningSession opening, Session opened) {
         Session session = events.isObserved() ? ObservedSession.of(opened, events) : opened;
         session.onState(state -> warnIfExpired(session, state));
+        interceptor = opened.unwrap(CallInterceptor.class).orElse(CallInterceptor.NONE);
         opening.opened(session);
         if (closed) {
             // The client was closed while this was under way, perhaps too early for close() to see it.

@@ -86,7 +86,7 @@ final class EntryJobControl implements JobControl {
 
     @Override
     public CompletableFuture<JobSnapshot> viewAsync() {
-        return context.onCallbackExecutor(read());
+        return context.readAsync("reading the state of " + this, this::read);
     }
 
     private CompletableFuture<JobSnapshot> read() {
@@ -103,7 +103,7 @@ final class EntryJobControl implements JobControl {
 
     @Override
     public CompletableFuture<Void> runNowAsync() {
-        return changeAsync(EntryJobControl::requesting);
+        return changeAsync(EntryJobControl::requesting, "the request for a run of " + this);
     }
 
     private static UnaryOperator<JobRecord> requesting(Instant now) {
@@ -117,7 +117,7 @@ final class EntryJobControl implements JobControl {
 
     @Override
     public CompletableFuture<Void> pauseAsync(String reason) {
-        return changeAsync(now -> pausing(reason, now));
+        return changeAsync(now -> pausing(reason, now), "pausing " + this);
     }
 
     private UnaryOperator<JobRecord> pausing(String reason, Instant now) {
@@ -132,7 +132,7 @@ final class EntryJobControl implements JobControl {
 
     @Override
     public CompletableFuture<Void> resumeAsync() {
-        return changeAsync(EntryJobControl::resuming);
+        return changeAsync(EntryJobControl::resuming, "resuming " + this);
     }
 
     private static UnaryOperator<JobRecord> resuming(Instant now) {
@@ -151,7 +151,7 @@ final class EntryJobControl implements JobControl {
     }
 
     /** Reads the user's clock on the caller's thread, because the change runs on the event loop. */
-    private CompletableFuture<Void> changeAsync(Function<Instant, UnaryOperator<JobRecord>> changeAt) {
+    private CompletableFuture<Void> changeAsync(Function<Instant, UnaryOperator<JobRecord>> changeAt, String subject) {
         Instant now;
         try {
             now = clock.instant();
@@ -165,7 +165,7 @@ final class EntryJobControl implements JobControl {
         } catch (SessionClosedException | IllegalStateException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return context.completionOf(store(change));
+        return context.completionOf(subject, () -> store(change));
     }
 
     /** Stores a change. If the job is unknown, it tries once more after a delay. Cancelling the future stops it. */

@@ -78,7 +78,10 @@ final class Execution {
     private void attempt(boolean isRepeated) {
         retriedFailure = null;
         job.task()
-                .start(new RunLease(job, term, dueAt, isRepeated), () -> hasBegun = true)
+                .start(new RunLease(job, term, dueAt, isRepeated), () -> {
+                    hasBegun = true;
+                    job.context().interceptor().beforeTask("job '" + job.name() + "'");
+                })
                 .whenComplete((done, thrown) -> job.serialExecutor().execute(() -> ended(thrown)));
     }
 

@@ -137,7 +137,7 @@ abstract class QueueCandidate extends Recipe implements Candidate, Candidacy.Lis
 
     @Override
     public final CompletableFuture<QueueView> viewAsync() {
-        return context().onCallbackExecutor(candidacy.view());
+        return context().readAsync("listing the candidates for '" + name() + "'", candidacy::view);
     }
 
     @Override

@@ -174,17 +174,22 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         stopInTime(run);
     }
 
+    private void onTaskBegin(Run run) {
+        run.hasBegun = true;
+        context().interceptor().beforeTask(toString());
+    }
+
     private CompletableFuture<?> startTask(Run run) {
         LeaseTask<? super Leadership> blocking = task;
         if (blocking != null) {
             return run.term.runOnThread(term -> {
-                run.hasBegun = true;
+                onTaskBegin(run);
                 blocking.run(term);
             });
         }
         CompletableFuture<Term> start = new CompletableFuture<>();
         CompletableFuture<?> end = start.thenCompose(term -> {
-            run.hasBegun = true;
+            onTaskBegin(run);
             return UserCode.task(() -> requireNonNull(asyncTask).run(term));
         });
         // A leader whose task cannot start must leave the work to the others.

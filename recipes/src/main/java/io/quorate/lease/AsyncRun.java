@@ -76,6 +76,7 @@ public final class AsyncRun<T extends @Nullable Object> {
                 () -> closing.complete(new OwnershipLostException(description, lease.token(), "its client is closing"));
         start(() -> {
             running = RunningTasks.of(context).add(lease, null, stop);
+            context.interceptor().beforeTask(description);
             return task.get();
         });
     }

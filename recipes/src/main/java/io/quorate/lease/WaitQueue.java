@@ -270,7 +270,7 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
 
     @Override
     public final CompletableFuture<QueueView> viewAsync() {
-        return context.onCallbackExecutor(context.call(this::list));
+        return context.readAsync("listing the queue of " + spec.description(), () -> context.call(this::list));
     }
 
     /** Reads the queue on a session, for {@link RecipeContext#call}. The future completes on the event loop. */
@@ -295,7 +295,8 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
     @Override
     public final CompletableFuture<Integer> requestRevocationAsync(String reason) {
         checkReason(reason);
-        return context.onCallbackExecutor(revoke(reason));
+        return context.changeAsync(
+                "asking the holders of " + spec.description() + " to release it", () -> revoke(reason));
     }
 
     private CompletableFuture<Integer> revoke(String reason) {

@@ -74,7 +74,9 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
     @Override
     public CompletableFuture<Integer> permitsAsync() {
-        return context.onCallbackExecutor(reading().thenApply(override -> override.orElse(permitsInCode)));
+        return context.readAsync(
+                "reading the permits of " + this,
+                () -> reading().thenApply(override -> override.orElse(permitsInCode)));
     }
 
     @Override
@@ -84,7 +86,7 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
     @Override
     public CompletableFuture<OptionalInt> permitsOverrideAsync() {
-        return context.onCallbackExecutor(reading());
+        return context.readAsync("reading the permits of " + this, this::reading);
     }
 
     private CompletableFuture<OptionalInt> reading() {
@@ -101,7 +103,7 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
     @Override
     public CompletableFuture<Integer> availablePermitsAsync() {
-        return context.onCallbackExecutor(counting());
+        return context.readAsync("counting the free permits of " + this, this::counting);
     }
 
     private CompletableFuture<Integer> counting() {
@@ -124,7 +126,7 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
     @Override
     public CompletableFuture<Void> setPermitsAsync(int permits) {
         refuseNegative(permits);
-        return context.completionOf(setting(permits));
+        return context.completionOf("setting the permits of " + this, () -> setting(permits));
     }
 
     private static void refuseNegative(int permits) {
@@ -167,7 +169,7 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
     @Override
     public CompletableFuture<Boolean> clearOverrideAsync() {
-        return context.onCallbackExecutor(clearing());
+        return context.changeAsync("clearing the override of " + this, this::clearing);
     }
 
     private CompletableFuture<Boolean> clearing() {

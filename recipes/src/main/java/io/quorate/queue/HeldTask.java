@@ -226,7 +226,7 @@ final class HeldTask extends ForwardingLease implements TaskLease {
 
     @Override
     public CompletableFuture<Void> doneAsync() {
-        return context.completionOf(finishing(List.of(), List.of()));
+        return context.completionOf("finishing " + description(), () -> finishing(List.of(), List.of()));
     }
 
     @Override
@@ -236,7 +236,7 @@ final class HeldTask extends ForwardingLease implements TaskLease {
 
     @Override
     public CompletableFuture<CommitResult> doneAsync(Commit result) {
-        return context.onCallbackExecutor(finishing(result.guards(), result.ops()));
+        return context.changeAsync("finishing " + description(), () -> finishing(result.guards(), result.ops()));
     }
 
     private CommitResult finish(List<Guard> guards, List<Op> changes) throws InterruptedException {

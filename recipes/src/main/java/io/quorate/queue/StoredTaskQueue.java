@@ -48,7 +48,7 @@ final class StoredTaskQueue implements TaskQueue {
 
     @Override
     public CompletableFuture<Void> putAsync(Bytes payload) {
-        return context.onCallbackExecutor(store.put(payload, settings));
+        return context.changeAsync("putting a task into " + this, () -> store.put(payload, settings));
     }
 
     @Override
@@ -91,7 +91,7 @@ final class StoredTaskQueue implements TaskQueue {
 
     @Override
     public CompletableFuture<View> viewAsync() {
-        return context.onCallbackExecutor(store.view());
+        return context.readAsync("listing the tasks of " + this, store::view);
     }
 
     @Override
@@ -101,7 +101,7 @@ final class StoredTaskQueue implements TaskQueue {
 
     @Override
     public CompletableFuture<Boolean> putBackAsync(Task task) {
-        return context.onCallbackExecutor(store.putBack(task));
+        return context.changeAsync("putting a task back into " + this, () -> store.putBack(task));
     }
 
     @Override
@@ -111,7 +111,7 @@ final class StoredTaskQueue implements TaskQueue {
 
     @Override
     public CompletableFuture<Boolean> deleteAsync(Task task) {
-        return context.onCallbackExecutor(store.delete(task));
+        return context.changeAsync("deleting a task of " + this, () -> store.delete(task));
     }
 
     @Override

@@ -131,6 +131,7 @@ public abstract class Recipe implements RecipeHandle {
                 onStart();
             }
         });
+        context.interceptor().afterStart(context);
     }
 
     /** Returns the services of the client. */

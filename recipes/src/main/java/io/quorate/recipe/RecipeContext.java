@@ -7,6 +7,7 @@ import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.internal.Durations;
+import io.quorate.recipe.CallInterceptor.Effect;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
@@ -81,6 +82,9 @@ public interface RecipeContext extends RecipeHost {
     /** Returns the log that records operators' actions, with the operator for whom this context acts. */
     AuditLog auditLog();
 
+    /** Returns the interceptor of the application's calls. It does nothing outside of a test, or for parts. */
+    CallInterceptor interceptor();
+
     // ---- blocking
 
     /**
@@ -106,8 +110,9 @@ public interface RecipeContext extends RecipeHost {
      */
     default <T> T await(String what, Supplier<CompletableFuture<T>> operation) throws InterruptedException {
         Duration timeout = operationTimeout();
-        return await(
-                timeout, operation, () -> new TimeoutExceededException(what, timeout, "the backend did not answer"));
+        Supplier<RuntimeException> onTimeout =
+                () -> new TimeoutExceededException(what, timeout, "the backend did not answer");
+        return interceptor().call(Effect.READ, what, () -> await(timeout, operation, onTimeout));
     }
 
     /**
@@ -119,13 +124,10 @@ public interface RecipeContext extends RecipeHost {
      */
     default <T> T awaitChange(String what, String advice, Duration timeout, Supplier<CompletableFuture<T>> change)
             throws InterruptedException {
-        return await(
-                timeout,
-                change,
-                () -> new OutcomeUnknownException(
-                        what + " was not confirmed within " + Durations.format(timeout) + " and may have happened; "
-                                + advice,
-                        new TimeoutExceededException(what, timeout, "the backend did not answer")));
+        Supplier<RuntimeException> onTimeout = () -> new OutcomeUnknownException(
+                what + " was not confirmed within " + Durations.format(timeout) + " and may have happened; " + advice,
+                new TimeoutExceededException(what, timeout, "the backend did not answer"));
+        return interceptor().call(Effect.CHANGE, what, () -> await(timeout, change, onTimeout));
     }
 
     /** Waits for the confirmation of a change, at most for the operation timeout. */
@@ -198,8 +200,26 @@ public interface RecipeContext extends RecipeHost {
         return result;
     }
 
-    /** Like {@link #onCallbackExecutor(CompletableFuture)}, but drops the value of the operation. */
-    default CompletableFuture<Void> completionOf(CompletableFuture<?> operation) {
+    /**
+     * Begins a call of the application that changes nothing, and passes its future through {@link #onCallbackExecutor}.
+     *
+     * @param what describes the call, as for {@link #await(String, Supplier)}
+     */
+    default <T extends @Nullable Object> CompletableFuture<T> readAsync(
+            String what, Supplier<CompletableFuture<T>> read) {
+        return onCallbackExecutor(interceptor().callAsync(Effect.READ, what, read));
+    }
+
+    /** Like {@link #readAsync}, for a call that changes data. */
+    default <T extends @Nullable Object> CompletableFuture<T> changeAsync(
+            String what, Supplier<CompletableFuture<T>> change) {
+        return onCallbackExecutor(interceptor().callAsync(Effect.CHANGE, what, change));
+    }
+
+    /** Like {@link #changeAsync}, but drops the value of the change. */
+    default <T extends @Nullable Object> CompletableFuture<Void> completionOf(
+            String what, Supplier<CompletableFuture<T>> change) {
+        CompletableFuture<T> operation = interceptor().callAsync(Effect.CHANGE, what, change);
         return onCallbackExecutor(operation, operation.thenRun(() -> {}));
     }
 

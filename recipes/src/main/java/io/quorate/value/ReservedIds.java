@@ -68,7 +68,8 @@ final class ReservedIds implements IdGenerator {
             return id;
         }
         try {
-            return context.await("the next id of " + what, this::request);
+            // The reservation of a block is background work, whether or not a caller happens to wait for it.
+            return context.forParts().await("the next id of " + what, this::request);
         } catch (TimeoutExceededException e) {
             throw new BackendUnavailableException(
                     what + " has no reserved id left, and the backend granted no more within "

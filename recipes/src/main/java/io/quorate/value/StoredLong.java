@@ -5,7 +5,9 @@ import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.internal.Durations;
+import io.quorate.recipe.CallInterceptor.Effect;
 import io.quorate.recipe.RecipeContext;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** A number that is one entry of the backend, in decimal digits that people and other programs can read. */
@@ -25,23 +27,27 @@ final class StoredLong extends StoredValue<Long> implements DistributedAtomicLon
     @Override
     public long addAndGet(long delta) throws InterruptedException {
         context.ensureNotInEventLoop();
+        return context.interceptor().call(Effect.CHANGE, "adding to " + this, () -> add(delta));
+    }
+
+    private long add(long delta) throws InterruptedException {
         Additions.Addition addition = new Additions.Addition(delta);
-        try {
-            return context.await("adding to " + this, () -> additions.add(addition));
-        } catch (TimeoutExceededException e) {
-            if (additions.mayCount(addition)) {
-                throw new OutcomeUnknownException(
-                        "adding " + delta + " to " + this + " was not confirmed within "
-                                + Durations.format(context.operationTimeout())
-                                + " and may have happened; read the number before you repeat it",
-                        e);
-            }
-            throw e;
-        }
+        Duration timeout = context.operationTimeout();
+        return context.await(timeout, () -> additions.add(addition), () -> {
+            TimeoutExceededException late =
+                    new TimeoutExceededException("adding to " + this, timeout, "the backend did not answer");
+            return additions.mayCount(addition)
+                    ? new OutcomeUnknownException(
+                            "adding " + delta + " to " + this + " was not confirmed within "
+                                    + Durations.format(timeout)
+                                    + " and may have happened; read the number before you repeat it",
+                            late)
+                    : late;
+        });
     }
 
     @Override
     public CompletableFuture<Long> addAndGetAsync(long delta) {
-        return context.onCallbackExecutor(additions.add(new Additions.Addition(delta)));
+        return context.changeAsync("adding to " + this, () -> additions.add(new Additions.Addition(delta)));
     }
 }

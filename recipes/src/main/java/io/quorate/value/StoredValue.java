@@ -14,6 +14,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
 import io.quorate.internal.UserCode;
 import io.quorate.recipe.CachingWatcher;
+import io.quorate.recipe.CallInterceptor.Effect;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Update;
@@ -75,11 +76,13 @@ class StoredValue<T> implements AtomicValue<T> {
     @Override
     public CompletableFuture<T> getAsync() {
         // The codec is the user's code, so it must not run on the event loop.
-        return context.onCallbackExecutor(reading(Read.LATEST)
-                .thenComposeAsync(
-                        entry -> UserCode.stage(() ->
-                                CompletableFuture.completedFuture(state(entry).value())),
-                        context.callbackExecutor()));
+        return context.readAsync(
+                "reading " + what,
+                () -> reading(Read.LATEST)
+                        .thenComposeAsync(
+                                entry -> UserCode.stage(() -> CompletableFuture.completedFuture(
+                                        state(entry).value())),
+                                context.callbackExecutor()));
     }
 
     @Override
@@ -89,7 +92,7 @@ class StoredValue<T> implements AtomicValue<T> {
 
     @Override
     public CompletableFuture<Versioned<T>> getVersionedAsync() {
-        return context.onCallbackExecutor(reading(Read.LATEST).thenApply(this::state));
+        return context.readAsync("reading " + what, () -> reading(Read.LATEST).thenApply(this::state));
     }
 
     private CompletableFuture<Optional<Entry>> reading(Read mode) {
@@ -143,7 +146,8 @@ class StoredValue<T> implements AtomicValue<T> {
         } catch (Throwable e) {
             return CompletableFuture.failedFuture(UserCode.readable(e));
         }
-        CompletableFuture<CommitResult> commit = committing(replacement);
+        CompletableFuture<CommitResult> commit =
+                context.interceptor().callAsync(Effect.CHANGE, "setting " + what, () -> committing(replacement));
         return context.onCallbackExecutor(
                 commit,
                 commit.thenApply(done -> true)
@@ -183,10 +187,12 @@ class StoredValue<T> implements AtomicValue<T> {
     @Override
     public CompletableFuture<T> updateAndGetAsync(UnaryOperator<T> update) {
         requireNonNull(update, "update");
-        return context.onCallbackExecutor(Update.run(context, key, context.callbackExecutor(), entry -> {
-            T after = update.apply(state(entry).value());
-            return Update.put(encode(after), after);
-        }));
+        return context.changeAsync(
+                "setting " + what,
+                () -> Update.run(context, key, context.callbackExecutor(), entry -> {
+                    T after = update.apply(state(entry).value());
+                    return Update.put(encode(after), after);
+                }));
     }
 
     @Override

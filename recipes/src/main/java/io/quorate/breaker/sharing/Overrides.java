@@ -32,11 +32,11 @@ public final class Overrides {
     }
 
     CompletableFuture<Void> setAsync(ManualOverride override) {
-        return context.completionOf(write(requireNonNull(override, "override")));
+        return context.completionOf("overriding " + description, () -> write(requireNonNull(override, "override")));
     }
 
     CompletableFuture<Void> clearAsync() {
-        return context.completionOf(delete());
+        return context.completionOf("ending the override of " + description, this::delete);
     }
 
     public void set(ManualOverride override) throws InterruptedException {

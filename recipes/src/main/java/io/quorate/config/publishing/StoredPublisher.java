@@ -16,6 +16,7 @@ import io.quorate.config.storage.ConfigTree;
 import io.quorate.config.storage.InstanceEntry;
 import io.quorate.config.storage.PublisherCall;
 import io.quorate.internal.Durations;
+import io.quorate.recipe.CallInterceptor.Effect;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.Listeners;
 import io.quorate.recipe.RecipeContext;
@@ -54,12 +55,12 @@ public final class StoredPublisher implements ConfigPublisher {
 
     @Override
     public CompletableFuture<Content> currentAsync() {
-        return later((store, call) -> readCurrent(store));
+        return later(Effect.READ, "reading", (store, call) -> readCurrent(store));
     }
 
     @Override
     public Content current() throws InterruptedException {
-        return await("reading", Duration.ZERO, (store, call) -> readCurrent(store));
+        return await(Effect.READ, "reading", Duration.ZERO, (store, call) -> readCurrent(store));
     }
 
     private static CompletableFuture<Content> readCurrent(ConfigStore store) {
@@ -69,25 +70,33 @@ public final class StoredPublisher implements ConfigPublisher {
     @Override
     public CompletableFuture<Publication> publishAsync(ConfigUpdate update) {
         PublishRequest request = PublishRequest.of(update);
-        return later((store, call) -> new Publish(store, request, call).begin());
+        return later(Effect.CHANGE, "publishing", (store, call) -> new Publish(store, request, call).begin());
     }
 
     @Override
     public Publication publish(ConfigUpdate update) throws InterruptedException {
         PublishRequest request = PublishRequest.of(update);
-        return await("publishing", extraTime(update), (store, call) -> new Publish(store, request, call).begin());
+        return await(
+                Effect.CHANGE,
+                "publishing",
+                extraTime(update),
+                (store, call) -> new Publish(store, request, call).begin());
     }
 
     @Override
     public CompletableFuture<ConfigCheck> checkAsync(ConfigUpdate update) {
         PublishRequest request = PublishRequest.of(update);
-        return later((store, call) -> new Publish(store, request, call).checkOnly());
+        return later(Effect.READ, "checking", (store, call) -> new Publish(store, request, call).checkOnly());
     }
 
     @Override
     public ConfigCheck check(ConfigUpdate update) throws InterruptedException {
         PublishRequest request = PublishRequest.of(update);
-        return await("checking", extraTime(update), (store, call) -> new Publish(store, request, call).checkOnly());
+        return await(
+                Effect.READ,
+                "checking",
+                extraTime(update),
+                (store, call) -> new Publish(store, request, call).checkOnly());
     }
 
     private static Duration extraTime(ConfigUpdate update) {
@@ -99,7 +108,7 @@ public final class StoredPublisher implements ConfigPublisher {
         // The future must also complete if the executor takes no tasks, as after the client is closed.
         Executor callbacks = new SerialExecutor(
                 toString(), task -> CallbackExecutor.complete(context.callbackExecutor()::executeNow, task));
-        CompletableFuture<Publication> rollout = run(new PublisherCall(), rollOut(update, plan, callbacks));
+        CompletableFuture<Publication> rollout = begin(Effect.CHANGE, "rolling out", rollOut(update, plan, callbacks));
         // The result follows the last line of progress.
         return context.onCallbackExecutor(rollout, rollout.whenCompleteAsync((done, failure) -> {}, callbacks));
     }
@@ -117,7 +126,7 @@ public final class StoredPublisher implements ConfigPublisher {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        CompletableFuture<Publication> rollout = run(new PublisherCall(), operation);
+        CompletableFuture<Publication> rollout = begin(Effect.CHANGE, "rolling out", operation);
         rollout.whenComplete((done, failure) -> requireNonNull(wake.get()).complete(true));
         try {
             while (true) {
@@ -150,22 +159,22 @@ public final class StoredPublisher implements ConfigPublisher {
 
     @Override
     public CompletableFuture<Boolean> withdrawCanaryAsync() {
-        return later(ConfigStore::withdrawCanary);
+        return later(Effect.CHANGE, "withdrawing the canary of", ConfigStore::withdrawCanary);
     }
 
     @Override
     public boolean withdrawCanary() throws InterruptedException {
-        return await("withdrawing the canary of", Duration.ZERO, ConfigStore::withdrawCanary);
+        return await(Effect.CHANGE, "withdrawing the canary of", Duration.ZERO, ConfigStore::withdrawCanary);
     }
 
     @Override
     public CompletableFuture<Boolean> deleteAsync(boolean evenIfWatched) {
-        return later(deletion(evenIfWatched));
+        return later(Effect.CHANGE, "deleting", deletion(evenIfWatched));
     }
 
     @Override
     public boolean delete(boolean evenIfWatched) throws InterruptedException {
-        return await("deleting", Duration.ZERO, deletion(evenIfWatched));
+        return await(Effect.CHANGE, "deleting", Duration.ZERO, deletion(evenIfWatched));
     }
 
     private Operation<Boolean> deletion(boolean evenIfWatched) {
@@ -183,22 +192,22 @@ public final class StoredPublisher implements ConfigPublisher {
 
     @Override
     public CompletableFuture<List<Revision>> historyAsync() {
-        return later((store, call) -> store.read(store::history));
+        return later(Effect.READ, "reading the history of", (store, call) -> store.read(store::history));
     }
 
     @Override
     public List<Revision> history() throws InterruptedException {
-        return await("reading the history of", Duration.ZERO, (store, call) -> store.read(store::history));
+        return await(Effect.READ, "reading the history of", Duration.ZERO, (store, call) -> store.read(store::history));
     }
 
     @Override
     public CompletableFuture<Difference> diffAsync(long from, long to) {
-        return later(comparison(from, to));
+        return later(Effect.READ, "comparing revisions of", comparison(from, to));
     }
 
     @Override
     public Difference diff(long from, long to) throws InterruptedException {
-        return await("comparing revisions of", Duration.ZERO, comparison(from, to));
+        return await(Effect.READ, "comparing revisions of", Duration.ZERO, comparison(from, to));
     }
 
     private static Operation<Difference> comparison(long from, long to) {
@@ -208,12 +217,12 @@ public final class StoredPublisher implements ConfigPublisher {
 
     @Override
     public CompletableFuture<Status> statusAsync() {
-        return later((store, call) -> readStatus(store));
+        return later(Effect.READ, "reading the status of", (store, call) -> readStatus(store));
     }
 
     @Override
     public Status status() throws InterruptedException {
-        return await("reading the status of", Duration.ZERO, (store, call) -> readStatus(store));
+        return await(Effect.READ, "reading the status of", Duration.ZERO, (store, call) -> readStatus(store));
     }
 
     private static CompletableFuture<Status> readStatus(ConfigStore store) {
@@ -245,14 +254,27 @@ public final class StoredPublisher implements ConfigPublisher {
         return result;
     }
 
-    private <R> CompletableFuture<R> later(Operation<R> operation) {
-        return context.onCallbackExecutor(run(new PublisherCall(), operation));
+    private <R> CompletableFuture<R> later(Effect effect, String verb, Operation<R> operation) {
+        return context.onCallbackExecutor(begin(effect, verb, operation));
     }
 
-    private <R> R await(String verb, Duration extra, Operation<R> operation) throws InterruptedException {
+    private <R> CompletableFuture<R> begin(Effect effect, String verb, Operation<R> operation) {
+        return context.interceptor().callAsync(effect, describe(verb), () -> run(new PublisherCall(), operation));
+    }
+
+    private String describe(String verb) {
+        return verb + " configuration '" + name + "'";
+    }
+
+    private <R> R await(Effect effect, String verb, Duration extra, Operation<R> operation)
+            throws InterruptedException {
+        String what = describe(verb);
+        return context.interceptor().call(effect, what, () -> await(what, extra, operation));
+    }
+
+    private <R> R await(String what, Duration extra, Operation<R> operation) throws InterruptedException {
         PublisherCall call = new PublisherCall();
         Duration timeout = Durations.capped(context.operationTimeout()).plus(extra);
-        String what = verb + " configuration '" + name + "'";
         return context.await(timeout, () -> run(call, operation), () -> {
             TimeoutExceededException late = new TimeoutExceededException(what, timeout, "the backend did not answer");
             // Ending the call stops further commits, and returns whether an earlier one may have happened.

@@ -1,8 +1,8 @@
 package io.quorate.embedded.testing;
 
 import io.quorate.Key;
-import io.quorate.Quorate;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.RecipeHost;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
@@ -44,7 +44,7 @@ final class Consequences {
 
     private final Ticker ticker;
     private final List<Session> sessions;
-    private final List<Quorate> clients;
+    private final List<RecipeHost> clients;
 
     /**
      * Prepares the waits for one fault.
@@ -53,7 +53,7 @@ final class Consequences {
      * @param sessions the sessions whose event loops run
      * @param clients the clients whose callbacks count
      */
-    Consequences(Ticker ticker, Collection<? extends Session> sessions, Collection<Quorate> clients) {
+    Consequences(Ticker ticker, Collection<? extends Session> sessions, Collection<? extends RecipeHost> clients) {
         this.ticker = ticker;
         this.sessions = new ArrayList<>(sessions);
         this.clients = new ArrayList<>(clients);
@@ -105,7 +105,7 @@ final class Consequences {
     }
 
     private void awaitCallbacks() {
-        List<Quorate> busy = new ArrayList<>(clients);
+        List<RecipeHost> busy = new ArrayList<>(clients);
         await(CALLBACK_LIMIT, () -> {
             busy.removeIf(client -> client.context().callbackExecutor().isIdle());
             return busy.isEmpty();

@@ -25,20 +25,23 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * }
  * }</pre>
  *
- * <p>The steps are each request of a client, each grant or answer that a blocking call returns, and each
- * {@linkplain Sweep#mark mark}. Each run is a JUnit invocation with one fault:
+ * <p>The steps are the application's calls that read or change data in Quorate, each grant of a lease, the start of
+ * each task, and each {@linkplain Sweep#marked marked call} or {@linkplain Sweep#mark mark}. The requests that recipes
+ * send in the background are no steps. Each instance goes first in turn, and each step gets its faults in each of these
+ * orders. Each run is a JUnit invocation with one fault:
  *
  * <ul>
  *   <li>The session ends, at any step.
- *   <li>The reply to a commit is lost with the session, so the outcome is unknown.
- *   <li>The instance stalls at a grant, an answer, a mark or a commit. Its session ends, the instances that have not
- *       begun do their work, and it continues.
+ *   <li>The request for a change, or its reply, is lost with the session. The outcome is unknown.
+ *   <li>A marked call throws.
+ *   <li>The instance stalls. Its session ends, the instances that have not begun do their work, and it continues.
  *   <li>The instance is slow: it stalls, but keeps its session. This finds a missing or a wrong lock.
  * </ul>
  *
  * <p>Each run must begin with the same state, and take the same steps until its fault. Otherwise it fails and says so.
- * The sweep stops if a run without faults fails, or if a run hangs. To repeat one run, set the system property or JUnit
- * configuration parameter {@code quorate.fault} to its name.
+ * Only tasks and listeners may differ, because time decides how often they run. If one misses the step, JUnit shows the
+ * run as skipped. The sweep stops if a run without faults fails, or if a run hangs. To repeat one run, set the system
+ * property or JUnit configuration parameter {@code quorate.fault} to its name.
  */
 @Documented
 @Incubating
@@ -50,7 +53,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 public @interface EveryFault {
 
     /** The largest number of runs with a fault. A test that needs more fails, so that no step is left out. */
-    int maxRuns() default 200;
+    int maxRuns() default 500;
 
     /** The time in milliseconds that {@link Sweep#run()} may take in each run. */
     long timeoutMillis() default 30_000;

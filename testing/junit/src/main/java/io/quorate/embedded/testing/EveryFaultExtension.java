@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -24,7 +25,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 /**
  * Plans the runs of a test with {@link EveryFault}, which together are a <i>sweep</i>. The test has several
  * <i>instances</i> of an application, which work one after the other. The first runs have no fault, and record the
- * <i>steps</i> of each instance, such as its requests. Each later run injects one fault at one of these steps.
+ * <i>steps</i> of each instance, such as its calls of Quorate. Each later run injects one fault at one of these steps.
  *
  * <p>JUnit must ask for each invocation after the previous one has ended, because the plan depends on its result.
  */
@@ -100,13 +101,10 @@ public final class EveryFaultExtension implements TestTemplateInvocationContextP
             return Optional.of(previous);
         }
 
-        /** Takes each fault once, from the recording in which the most other instances work after the affected one. */
+        /** Takes the faults of each order, because an instance that works later may hide the damage. */
         private List<StepFault> chooseFaults() {
             Map<String, StepFault> byName = new LinkedHashMap<>();
-            recordings.stream()
-                    .flatMap(Recording::faults)
-                    .forEach(fault -> byName.merge(
-                            fault.name(), fault, (one, other) -> other.rivals() > one.rivals() ? other : one));
+            recordings.stream().flatMap(Recording::faults).forEach(fault -> byName.put(fault.name(), fault));
             if (only.isPresent()) {
                 StepFault chosen = byName.get(only.get());
                 if (chosen == null) {
@@ -164,6 +162,8 @@ public final class EveryFaultExtension implements TestTemplateInvocationContextP
             } else if (!run.isComplete()) {
                 throw new AssertionError("this run has tested nothing: take a Sweep as a parameter, add two instances,"
                         + " call run(), and do not catch its failure");
+            } else if (run.missedItsFault()) {
+                Assumptions.abort("the task did not reach this step in this run: let the work wait for the task");
             }
         }
 

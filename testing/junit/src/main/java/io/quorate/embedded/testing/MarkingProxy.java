@@ -10,7 +10,7 @@ import java.sql.Statement;
 import java.sql.Wrapper;
 import org.jspecify.annotations.Nullable;
 
-/** Sets a mark before the calls of an interface. See {@link Sweep#marked}. */
+/** Makes the calls of an interface steps, and lets them fail. See {@link Sweep#marked}. */
 record MarkingProxy(Quorate client, Class<?> type, Object target) implements InvocationHandler {
 
     static Object of(Quorate client, Class<?> type, Object target) {
@@ -28,7 +28,13 @@ record MarkingProxy(Quorate client, Class<?> type, Object target) implements Inv
                 return proxy == arguments[0];
             }
         } else if (!Wrapper.class.isAssignableFrom(type) || name.startsWith("execute") || name.equals("commit")) {
-            SweptInstance.mark(client, type.getSimpleName() + "." + name);
+            if (SweptClient.mark(client, Step.Kind.MARKED_CALL, type.getSimpleName() + "." + name)) {
+                if (target instanceof Connection connection && !connection.getAutoCommit()) {
+                    // A commit that fails ends its transaction.
+                    connection.rollback();
+                }
+                throw InjectedFailure.of(method);
+            }
         }
         // The interface may be private to the test.
         method.trySetAccessible();

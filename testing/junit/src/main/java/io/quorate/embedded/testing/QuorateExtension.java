@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * Provides tests with an ensemble, clients and faults.
@@ -293,7 +294,8 @@ public final class QuorateExtension
         settings(context).options().accept(builder);
         String owner = ownerName(parameter, ensemble, context);
         try {
-            return ensemble.open(builder, owner);
+            return ensemble.open(
+                    builder, owner, AnnotationSupport.isAnnotated(context.getTestMethod(), EveryFault.class));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ParameterResolutionException("interrupted while a client was opened", e);

@@ -1,25 +1,27 @@
 package io.quorate.embedded.testing;
 
 /**
- * A point in the work of one instance. It is the same in each run, whatever the other instances do meanwhile.
+ * A point in the code of one instance of the application.
  *
  * @param action such as {@code writing /seat}
- * @param occurrence counts the steps of this instance with the same kind and action, from 1
+ * @param isInTask whether a thread of the client runs the code, as for a job or a listener. The test does not control
+ *     when and how often that happens. Each other step is the same in each run
+ * @param occurrence counts the steps that are otherwise equal, from 1
  */
-record Step(String instance, Kind kind, String action, int occurrence) {
+record Step(String instance, Kind kind, String action, boolean isInTask, int occurrence) {
 
     /** Decides which faults fit a step. */
     enum Kind {
-        /** A ticket is about to be taken or released. */
-        TICKET("before"),
-        /** A read is about to be sent. */
+        /** A call of Quorate that changes nothing is about to begin. */
         READ("before"),
-        /** A commit is about to be sent. */
-        COMMIT("before"),
-        /** A blocking call is about to return. */
+        /** A call of Quorate that changes data is about to begin. */
+        CHANGE("before"),
+        /** A blocking call of Quorate is about to return. */
         RESULT("after"),
-        /** The test's own code has reached a mark. */
-        MARK("at");
+        /** The code has reached a mark, or a task is about to begin. */
+        MARK("at"),
+        /** A marked call is about to begin. */
+        MARKED_CALL("at");
 
         private final String preposition;
 
@@ -28,14 +30,9 @@ record Step(String instance, Kind kind, String action, int occurrence) {
         }
     }
 
-    /** Returns false for a request, which any thread may send, also for a recipe in the background. */
-    boolean isOnApplicationThread() {
-        return kind == Kind.RESULT || kind == Kind.MARK;
-    }
-
     /** Returns the action, and its number if it is a repetition. */
     String numbered() {
-        return occurrence == 1 ? action : action + " #" + occurrence;
+        return action + (occurrence == 1 ? "" : " #" + occurrence) + (isInTask ? " (task)" : "");
     }
 
     /** Returns a phrase such as {@code before writing /seat}. */

@@ -5,6 +5,8 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.OwnershipLostException;
 import io.quorate.SessionExpiredException;
 import io.quorate.TimeoutExceededException;
+import io.quorate.breaker.CircuitBreakerOpenException;
+import io.quorate.config.RolloutWithdrawnException;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.util.List;
@@ -22,15 +24,23 @@ record StepFault(Kind kind, Step step, Recording recording) {
 
     private static final int MAX_CAUSES = 32;
 
-    /**
-     * The effect of a fault. Each one ends the session, except for a delay. A lost reply lets the commit happen first.
-     * A stall and a delay also hold the instance while its rivals work.
-     */
+    /** The effect of a fault. */
     enum Kind {
         END_OF_SESSION,
+        /** The change does not happen, the session ends, and the caller does not know the outcome. */
+        LOST_REQUEST,
+        /** The change happens, the session ends, and the caller does not know the outcome. */
         LOST_REPLY,
+        /** The session ends, and the instance stands still while its rivals work. */
         STALL,
-        DELAY;
+        /** One thread stands still while the rivals work. The instance keeps its session. */
+        DELAY,
+        /** A marked call throws, and does not reach its target. */
+        FAILURE;
+
+        boolean hidesOutcome() {
+            return this == LOST_REQUEST || this == LOST_REPLY;
+        }
 
         /** Returns whether the instance stands still while its rivals go ahead. */
         boolean letsRivalsPass() {
@@ -54,7 +64,7 @@ record StepFault(Kind kind, Step step, Recording recording) {
     }
 
     /** Returns the number of instances that begin their work after the one with the fault. */
-    int rivals() {
+    private int rivals() {
         return recording.order().size() - 1 - recording.order().indexOf(step.instance());
     }
 
@@ -62,19 +72,24 @@ record StepFault(Kind kind, Step step, Recording recording) {
     private boolean fits() {
         return switch (kind) {
             case END_OF_SESSION -> true;
-            case LOST_REPLY -> step.kind() == Step.Kind.COMMIT;
-            case STALL, DELAY -> rivals() > 0 && (step.isOnApplicationThread() || step.kind() == Step.Kind.COMMIT);
+            case LOST_REQUEST, LOST_REPLY -> step.kind() == Step.Kind.CHANGE;
+            case STALL, DELAY -> rivals() > 0 && step.kind() != Step.Kind.READ;
+            case FAILURE -> step.kind() == Step.Kind.MARKED_CALL;
         };
     }
 
     String name() {
+        String first = recording.order().get(0);
         return step.instance()
                 + switch (kind) {
                     case END_OF_SESSION -> " loses the session " + step.position();
+                    case LOST_REQUEST -> " loses the request for " + step.numbered();
                     case LOST_REPLY -> " loses the reply to " + step.numbered();
                     case STALL -> " stalls " + step.position();
                     case DELAY -> " is slow " + step.position();
-                };
+                    case FAILURE -> " fails " + step.position();
+                }
+                + (first.equals(step.instance()) ? "" : ", " + first + " first");
     }
 
     /**
@@ -90,7 +105,13 @@ record StepFault(Kind kind, Step step, Recording recording) {
         Predicate<Throwable> follows =
                 instance.equals(step.instance()) ? this::causes : cause -> isTimeoutOfRival(cause, isStalling);
         return causes.stream().noneMatch(Error.class::isInstance)
-                && causes.stream().anyMatch(follows);
+                && causes.stream().anyMatch(follows.or(this::causesInAnyInstance));
+    }
+
+    /** Returns whether the fault can cause an exception through state that the instances share. */
+    private boolean causesInAnyInstance(Throwable failure) {
+        return failure instanceof RolloutWithdrawnException
+                || (kind == Kind.FAILURE && failure instanceof CircuitBreakerOpenException);
     }
 
     /**
@@ -104,6 +125,9 @@ record StepFault(Kind kind, Step step, Recording recording) {
 
     /** Returns whether the fault can cause an exception in the instance that it affects. */
     private boolean causes(Throwable failure) {
+        if (kind == Kind.FAILURE) {
+            return failure instanceof InjectedFailure;
+        }
         if (failure instanceof CommitFailedException) {
             // During a stall, a rival may have changed any entry.
             return kind.letsRivalsPass() || CommitFailedException.Reason.GUARD_FAILED.isReasonOf(failure);

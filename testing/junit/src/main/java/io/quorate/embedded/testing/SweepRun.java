@@ -20,7 +20,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /**
  * One run of a test with {@link EveryFault}. It runs the work of the application's instances one after the other,
- * records their <i>steps</i>, such as requests, and checks that the planned fault took place at its step. The
+ * records their <i>steps</i>, such as calls of Quorate, and checks that the planned fault took place at its step. The
  * <i>rivals</i> of an instance are those that follow it. They start early if the fault stalls that instance.
  *
  * <p>The test's thread calls {@link #add}, then {@link #execute} once, and then reads the results.
@@ -73,7 +73,8 @@ final class SweepRun {
         if (begun) {
             throw new IllegalStateException("add all instances before run()");
         }
-        if (instances.stream().anyMatch(other -> other.name().equals(name) || other.uses(client))) {
+        if (instances.stream()
+                .anyMatch(other -> other.name().equals(name) || other.client().equals(client))) {
             throw new IllegalArgumentException("each instance needs its own name and its own client");
         }
         instances.add(new SweptInstance(this, name, client, work));
@@ -87,11 +88,17 @@ final class SweepRun {
         begun = true;
         Collections.rotate(instances, -first);
         try {
+            awaitBackgroundWork();
+            instances.forEach(SweptInstance::attach);
             for (SweptInstance instance : instances) {
                 instance.start();
                 await(instance::hasEnded);
+                awaitBackgroundWork();
             }
-            await(() -> !reached || injection.isDone());
+            if (reached && !injection.isDone()) {
+                await(injection::isDone);
+                awaitBackgroundWork();
+            }
         } catch (AssertionError e) {
             instances.forEach(instance -> instance.addStackTraceTo(e));
             throw e;
@@ -102,6 +109,18 @@ final class SweepRun {
         complete = true;
     }
 
+    /** Lets each instance that does not stall reconnect, and learn what the others have done. */
+    private void awaitBackgroundWork() {
+        for (SweptInstance instance : instances) {
+            CompletableFuture<?> session = instance.client().context().session();
+            await(() -> session.isDone() || !instance.endOfStall().isDone());
+        }
+        BackgroundWork.await(instances.stream()
+                .filter(instance -> instance.endOfStall().isDone())
+                .map(SweptInstance::client)
+                .toList());
+    }
+
     private void verify() {
         if (injection.isCompletedExceptionally()) {
             throw new AssertionError(
@@ -109,22 +128,21 @@ final class SweepRun {
                     injection.handle((result, failure) -> failure).join());
         }
         instances.forEach(SweptInstance::verify);
-        String leading = instances.get(0).name();
         if (steps.size() >= MAX_STEPS) {
             throw new AssertionError("this run has " + MAX_STEPS + " steps or more: shorten the test");
         }
-        if (steps.stream().noneMatch(step -> step.instance().equals(leading))) {
-            throw new AssertionError(leading + " took no step: its work must use its client, or set a mark");
+        if (steps.isEmpty()) {
+            throw new AssertionError("no instance took a step: a sweep sees only the calls that wait for Quorate's"
+                    + " backend, so wrap your own resources with Sweep.marked");
         }
         if (fault == null) {
             return;
         }
-        if (!reached) {
+        if (!reached && !fault.step().isInTask()) {
             throw differs("did not reach", fault.step());
         }
         for (Step step : steps.subList(0, Math.max(0, steps.indexOf(fault.step())))) {
-            // A new request may be that of a leader latch, which joins again after the previous run.
-            if (step.isOnApplicationThread() && !fault.recording().steps().contains(step)) {
+            if (!step.isInTask() && !fault.recording().steps().contains(step)) {
                 throw differs("has the new step", step);
             }
         }
@@ -132,7 +150,7 @@ final class SweepRun {
 
     private static AssertionError differs(String how, Step step) {
         return new AssertionError("the steps of this test do not repeat: this run " + how + " \"" + step
-                + "\"; begin each run with the same data, and avoid random names and timers");
+                + "\"; begin each run with the same data and the same leader, and avoid random names and timers");
     }
 
     // ---- calls of the instances, on any thread
@@ -167,25 +185,28 @@ final class SweepRun {
      * Holds the calling thread until {@code end} completes. For a stall or a delay, it then starts each rival, and
      * waits until that one has ended or seems to wait.
      *
-     * @param end completes when the holder's session has ended; already complete for a delay, which keeps the session
+     * @param end completes when the holder's session has ended; already complete if the fault keeps the session
      */
     void hold(SweptInstance holder, StepFault.Kind kind, CompletableFuture<?> end) {
         await(end::isDone);
         if (kind.letsRivalsPass() && !end.isCompletedExceptionally()) {
             isStalling = true;
             for (SweptInstance rival : instances.subList(instances.indexOf(holder) + 1, instances.size())) {
+                awaitBackgroundWork();
+                lastStepNanos = ticker.awakeNanos();
                 rival.start();
                 await(() -> rival.hasEnded() || waits(rival, kind));
                 log.add(rival.name() + (rival.hasEnded() ? " has ended" : " waits") + " during the stall");
             }
+            awaitBackgroundWork();
             isStalling = false;
         }
         track(end);
     }
 
     private boolean waits(SweptInstance rival, StepFault.Kind kind) {
-        long silence = kind == StepFault.Kind.DELAY && rival.isQueued() ? QUEUED_SILENCE_NANOS : SILENCE_NANOS;
-        return rival.hasTakenSteps() && ticker.awakeNanos() - lastStepNanos > silence;
+        long silence = kind == StepFault.Kind.DELAY && rival.queue().isPresent() ? QUEUED_SILENCE_NANOS : SILENCE_NANOS;
+        return !rival.isWarmingUp() && ticker.awakeNanos() - lastStepNanos > silence;
     }
 
     /** Returns whether the fault explains the exception with which the work of an instance has ended. */
@@ -202,7 +223,7 @@ final class SweepRun {
                 if (Duration.ofNanos(ticker.awakeNanos() - begunNanos).compareTo(timeout) > 0) {
                     hangs = true;
                     throw new AssertionError("this run hangs after " + BackendText.format(timeout) + ", so the sweep"
-                            + " stops: let each work end by itself, or raise timeoutMillis of @EveryFault");
+                            + " stops: " + adviceForHang());
                 }
                 interrupted |= Thread.interrupted();
                 LockSupport.parkNanos(this, POLL_NANOS);
@@ -212,6 +233,15 @@ final class SweepRun {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    private String adviceForHang() {
+        return instances.stream()
+                .flatMap(instance ->
+                        instance.queue().map(queue -> instance.name() + " waits behind others in " + queue).stream())
+                .map(wait -> wait + "; close each lease and recipe, also after an exception")
+                .findFirst()
+                .orElse("let each work end by itself, or raise timeoutMillis of @EveryFault");
     }
 
     // ---- results
@@ -226,6 +256,10 @@ final class SweepRun {
 
     boolean hasFault() {
         return fault != null;
+    }
+
+    boolean missedItsFault() {
+        return fault != null && !reached;
     }
 
     boolean hangs() {

@@ -12,28 +12,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /** Wraps the sessions of any backend for a sweep. Outside of a sweep, they only forward. */
 final class SweptBackend implements Backend {
 
     private final Backend backend;
+    private final boolean isOnlyForSweeps;
 
     /** A client opens all its sessions with the same options object, so they share one entry. */
-    private final Map<SessionOptions, AtomicReference<SweptInstance.@Nullable Slot>> clients =
-            Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<SessionOptions, SweptClient> clients = Collections.synchronizedMap(new WeakHashMap<>());
 
-    SweptBackend(Backend backend) {
+    SweptBackend(Backend backend, boolean isOnlyForSweeps) {
         this.backend = backend;
+        this.isOnlyForSweeps = isOnlyForSweeps;
     }
 
     @Override
     public CompletableFuture<Session> open(SessionOptions options) {
-        AtomicReference<SweptInstance.@Nullable Slot> slot =
-                clients.computeIfAbsent(options, client -> new AtomicReference<>());
-        CompletableFuture<Session> request = backend.open(options);
-        CompletableFuture<Session> result = request.thenApply(session -> new SweptSession(session, backend, slot));
+        SweptClient client = clients.computeIfAbsent(options, first -> new SweptClient(isOnlyForSweeps));
+        // A paused process sends nothing: a leader latch, for one, must not join again before its rival.
+        CompletableFuture<?> stall = client.endOfStall();
+        CompletableFuture<Session> request =
+                stall.isDone() ? backend.open(options) : stall.thenCompose(over -> backend.open(options));
+        CompletableFuture<Session> result = request.thenApply(session -> new SweptSession(session, backend, client));
         result.whenComplete((session, failure) -> {
             if (result.isCancelled() && !request.cancel(false)) {
                 request.thenAccept(Session::closeAsync);

@@ -1,103 +1,76 @@
 package io.quorate.embedded.testing;
 
-import static java.util.Objects.requireNonNull;
-
+import io.quorate.Key;
+import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
+import io.quorate.QuorateException;
+import io.quorate.internal.ClientResources;
+import io.quorate.recipe.CallInterceptor.BlockingCall;
 import io.quorate.spi.Session;
+import io.quorate.spi.Ticket;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
 
 /**
  * An instance of the application in one run of a test with {@link EveryFault}. It runs the instance's work on its own
- * thread. Meanwhile, it reports each <i>step</i> of its client, such as a request, to the {@link SweepRun}, which may
- * answer with a fault. During a <i>stall</i>, the instance sends nothing, and later instances, its rivals, work.
+ * thread, and reports each {@link Step} to the {@link SweepRun}. If that answers with a fault, it injects the fault.
  *
- * <p>Thread-safe: steps arrive on the threads of the application and on the client's event loop.
+ * <p>Thread-safe: steps arrive on any thread that runs code of the application.
  */
 final class SweptInstance {
-
-    /**
-     * Points to the instance whose work is running on a client, if any. The client and all its sessions share one slot,
-     * through which they report their steps.
-     */
-    static final class Slot {
-        volatile @Nullable SweptInstance instance;
-    }
 
     private final SweepRun run;
     private final String name;
     private final Quorate client;
-    private final Slot slot;
+    private final SweptClient calls;
+    private final ClientResources resources;
     private final Thread thread;
     private final AtomicBoolean started = new AtomicBoolean();
 
-    /** Counts the steps with the same kind and action. The keys are steps with the occurrence 0. */
+    /** Counts the steps that are otherwise equal. The keys are steps with the occurrence 0. */
     private final Map<Step, Integer> occurrences = new ConcurrentHashMap<>();
 
-    /** The latest read or commit. The session uses it to name the step at which a blocking call returns. */
-    private volatile @Nullable Step lastRequest;
+    private final Map<Thread, String> lastActions = new ConcurrentHashMap<>();
 
     private volatile @Nullable Throwable failure;
     private volatile boolean ended;
-    private volatile boolean isQueued;
-
-    /** Completes after the stall, and after the requests that it has held back. */
-    private final AtomicReference<CompletableFuture<?>> backlog =
-            new AtomicReference<>(CompletableFuture.completedFuture(null));
+    private volatile @Nullable Key queue;
+    private volatile CompletableFuture<Boolean> endOfStall = CompletableFuture.completedFuture(true);
 
     SweptInstance(SweepRun run, String name, Quorate client, Executable work) {
         this.run = run;
         this.name = name;
         this.client = client;
-        this.slot = slotOf(client);
+        this.calls = SweptClient.of(client);
+        this.resources = client.context().shared(ClientResources.class, ClientResources::withoutThreads);
         this.thread = new Thread(() -> perform(work), "sweep-" + name);
         thread.setDaemon(true);
-        sessionOf(client).reportTo(slot);
-    }
-
-    private static Slot slotOf(Quorate client) {
-        return client.context().shared(Slot.class, context -> new Slot());
-    }
-
-    private static SweptSession sessionOf(Quorate client) {
-        return client.context()
-                .session()
-                .join()
-                .unwrap(SweptSession.class)
-                .orElseThrow(() -> new IllegalArgumentException("a sweep cannot see the requests of this client: take"
-                        + " it from the test's parameters or Spring context, or open it on Sweep.backend(backend)"));
-    }
-
-    static void mark(Quorate client, String action) {
-        SweptInstance instance = slotOf(client).instance;
-        if (instance != null) {
-            client.context().ensureNotInEventLoop();
-            instance.pass(Step.Kind.MARK, action);
-        }
     }
 
     String name() {
         return name;
     }
 
-    boolean uses(Quorate other) {
-        return slot == slotOf(other);
+    Quorate client() {
+        return client;
     }
 
     // ---- the work
 
+    /** Begins to record the steps of tasks and listeners, which may also run during the work of another instance. */
+    void attach() {
+        calls.reportTo(this);
+    }
+
     /** Begins the work, unless it has begun during a stall. */
     void start() {
         if (started.compareAndSet(false, true)) {
-            slot.instance = this;
             thread.start();
         }
     }
@@ -109,25 +82,8 @@ final class SweptInstance {
             if (!run.excuses(name, e)) {
                 failure = e;
             }
-        }
-        try {
-            awaitEventLoop();
         } finally {
-            slot.instance = null;
             ended = true;
-        }
-    }
-
-    /** A release may be sent after the work has returned. It must be a step in each run. */
-    private void awaitEventLoop() {
-        Session session = client.context().openSession();
-        if (session != null && !run.hangs()) {
-            try {
-                CompletableFuture<?> idle = CompletableFuture.runAsync(() -> {}, session.eventLoop());
-                run.await(() -> idle.isDone() || session.state().isTerminal());
-            } catch (RejectedExecutionException e) {
-                // The session has just ended, and sends nothing more.
-            }
         }
     }
 
@@ -137,7 +93,7 @@ final class SweptInstance {
 
     void stop() {
         started.set(true);
-        slot.instance = null;
+        calls.reportTo(null);
         thread.interrupt();
     }
 
@@ -157,120 +113,134 @@ final class SweptInstance {
 
     // ---- steps
 
-    boolean hasTakenSteps() {
-        return !occurrences.isEmpty();
+    /** Returns whether the work is busy before its first step, as when it loads classes. */
+    boolean isWarmingUp() {
+        return occurrences.isEmpty() && thread.getState() == Thread.State.RUNNABLE;
     }
 
-    /** Returns whether the last step has taken a ticket, which is a place in the queue of a lock or another recipe. */
-    boolean isQueued() {
-        return isQueued;
+    /** Returns the queue in which the work has found others ahead, if it has taken no step since. */
+    Optional<Key> queue() {
+        return Optional.ofNullable(ended ? null : queue);
     }
 
-    void onTicket() {
-        isQueued = true;
+    void onTicket(Ticket ticket) {
+        queue = ticket.ahead().isEmpty() ? null : ticket.queue();
     }
 
-    private Step next(Step.Kind kind, String action) {
-        isQueued = false;
-        return new Step(name, kind, action, occurrences.merge(new Step(name, kind, action, 0), 1, Integer::sum));
+    CompletableFuture<Boolean> endOfStall() {
+        return endOfStall;
     }
 
-    /** Records a request, and returns the fault that the session has to inject. Does not block. */
-    Optional<StepFault.Kind> request(Step.Kind kind, String action) {
-        Step step = next(kind, action);
-        // Tickets come and go in the background, so a blocking call may overlap with one only by chance.
-        if (kind != Step.Kind.TICKET) {
-            lastRequest = step;
+    /** Returns whether the calling thread runs a task or a part of the work. An event loop must never stall. */
+    boolean takesStepsOnThisThread() {
+        Session session = client.context().openSession();
+        return (isInTask() || (started.get() && !ended))
+                && (session == null || !session.eventLoop().inEventLoop());
+    }
+
+    private boolean isInTask() {
+        return resources.hasCreated(Thread.currentThread())
+                || client.context().callbackExecutor().isCurrent();
+    }
+
+    /** Returns whether this thread repeats its last read. The number of such repetitions depends on timing. */
+    private boolean polls(String read) {
+        return read.equals(lastActions.get(Thread.currentThread()));
+    }
+
+    <T> T read(String what, BlockingCall<T> call) throws InterruptedException {
+        if (polls(what)) {
+            return call.proceed();
         }
-        return run.reach(step);
-    }
-
-    @Nullable
-    Step lastRequest() {
-        return lastRequest;
-    }
-
-    void track(CompletableFuture<?> injected) {
-        run.track(injected);
-    }
-
-    /** Records a step on a thread of the application, and holds that thread during a fault. */
-    void pass(Step.Kind kind, String action) {
-        run.reach(next(kind, action)).ifPresent(fault -> hold(fault, holdRequests(fault)));
-    }
-
-    /** Injects a stall or a delay before a request, whose thread must not block. */
-    void stallInBackground(StepFault.Kind fault) {
-        CompletableFuture<Boolean> over = holdRequests(fault);
-        Thread stall = new Thread(
-                () -> {
-                    try {
-                        hold(fault, over);
-                    } catch (AssertionError hangs) {
-                        // The thread of the test reports the timeout of the run.
-                    }
-                },
-                "sweep-stall");
-        stall.setDaemon(true);
-        stall.start();
-    }
-
-    private void hold(StepFault.Kind fault, CompletableFuture<Boolean> over) {
-        try {
-            run.hold(
-                    this,
-                    fault,
-                    fault == StepFault.Kind.DELAY
-                            ? CompletableFuture.completedFuture(null)
-                            : sessionOf(client).end());
-        } finally {
-            over.complete(true);
-        }
-    }
-
-    /**
-     * Holds back further requests during a stall or a delay, until the caller completes the returned future. A paused
-     * process sends nothing: a leader latch, for one, must not join again before its rival.
-     */
-    private CompletableFuture<Boolean> holdRequests(StepFault.Kind fault) {
-        CompletableFuture<Boolean> over = new CompletableFuture<>();
-        if (fault.letsRivalsPass()) {
-            backlog.set(over);
-        }
-        return over;
-    }
-
-    /** Sends a request now, or after the stall and the requests before it. */
-    <T> CompletableFuture<T> afterStall(Supplier<CompletableFuture<T>> request) {
-        if (requireNonNull(backlog.get()).isDone()) {
-            return request.get();
-        }
-        CompletableFuture<Boolean> sent = new CompletableFuture<>();
-        CompletableFuture<T> result = new CompletableFuture<>();
-        requireNonNull(backlog.getAndSet(sent))
-                .thenRun(() -> {
-                    if (!result.isDone()) {
-                        forward(request.get(), result);
-                    }
-                })
-                .whenComplete((done, failure) -> {
-                    if (failure != null) {
-                        result.completeExceptionally(failure);
-                    }
-                    sent.complete(true);
-                });
+        pass(Step.Kind.READ, what);
+        T result = call.proceed();
+        pass(Step.Kind.RESULT, what);
         return result;
     }
 
-    /** A session releases a ticket whose request is cancelled, so the cancellation must reach it. */
-    private static <T> void forward(CompletableFuture<T> reply, CompletableFuture<T> result) {
-        result.whenComplete((value, failure) -> reply.cancel(false));
-        reply.whenComplete((value, failure) -> {
-            if (failure == null) {
-                result.complete(value);
-            } else {
-                result.completeExceptionally(failure);
+    <T extends @Nullable Object> CompletableFuture<T> readAsync(String what, Supplier<CompletableFuture<T>> call) {
+        if (!polls(what)) {
+            pass(Step.Kind.READ, what);
+        }
+        return call.get();
+    }
+
+    <T> T change(String what, BlockingCall<T> call) throws InterruptedException {
+        StepFault.Kind fault = pass(Step.Kind.CHANGE, what);
+        if (fault != null && fault.hidesOutcome()) {
+            try {
+                if (fault == StepFault.Kind.LOST_REPLY) {
+                    call.proceed();
+                }
+            } catch (QuorateException refusal) {
+                // That was the reply.
+            } finally {
+                run.hold(this, fault, endSession());
             }
-        });
+            throw unknownOutcome(what);
+        }
+        // A process that resumes can send a change before the loss of its lease interrupts it.
+        boolean isInterrupted = fault == StepFault.Kind.STALL && Thread.interrupted();
+        try {
+            T result = call.proceed();
+            pass(Step.Kind.RESULT, what);
+            return result;
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    <T extends @Nullable Object> CompletableFuture<T> changeAsync(String what, Supplier<CompletableFuture<T>> call) {
+        StepFault.Kind fault = pass(Step.Kind.CHANGE, what);
+        if (fault == null || !fault.hidesOutcome()) {
+            return call.get();
+        }
+        CompletableFuture<?> reply =
+                fault == StepFault.Kind.LOST_REPLY ? call.get() : CompletableFuture.completedFuture(true);
+        CompletableFuture<Void> end = reply.handle((result, refusal) -> true).thenCompose(lost -> endSession());
+        run.track(end);
+        return end.thenCompose(over -> CompletableFuture.failedFuture(unknownOutcome(what)));
+    }
+
+    /** A backend finds out the outcome of a change as long as the session lives, so the session must have ended. */
+    private static OutcomeUnknownException unknownOutcome(String what) {
+        return new OutcomeUnknownException(
+                "the session ended before " + what + " was confirmed; read before retrying", null);
+    }
+
+    /**
+     * Records a step, and returns its fault, if it has one. This method ends the session and holds the thread. The
+     * caller injects an unknown outcome or a failure.
+     */
+    StepFault.@Nullable Kind pass(Step.Kind kind, String action) {
+        queue = null;
+        lastActions.put(Thread.currentThread(), action);
+        int occurrence = occurrences.merge(new Step(name, kind, action, isInTask(), 0), 1, Integer::sum);
+        StepFault.Kind fault =
+                run.reach(new Step(name, kind, action, isInTask(), occurrence)).orElse(null);
+        if (fault != null) {
+            switch (fault) {
+                case END_OF_SESSION -> run.hold(this, fault, endSession());
+                case STALL -> stall();
+                case DELAY, FAILURE -> run.hold(this, fault, CompletableFuture.completedFuture(true));
+                case LOST_REQUEST, LOST_REPLY -> {}
+            }
+        }
+        return fault;
+    }
+
+    private void stall() {
+        endOfStall = new CompletableFuture<>();
+        try {
+            run.hold(this, StepFault.Kind.STALL, endSession());
+        } finally {
+            endOfStall.complete(true);
+        }
+    }
+
+    private CompletableFuture<Void> endSession() {
+        return SweptSession.of(client).thenCompose(SweptSession::end);
     }
 }

@@ -144,9 +144,9 @@ public final class TestEnsemble implements AutoCloseable {
     // ---- clients
 
     /** Opens a client, which ends with the ensemble at the latest. */
-    Quorate open(Quorate.Builder builder, String owner) throws InterruptedException {
+    Quorate open(Quorate.Builder builder, String owner, boolean isForSweep) throws InterruptedException {
         EmbeddedBackend backend = controls().newClient();
-        Quorate quorate = builder.ownerName(owner).open(Sweep.backend(backend));
+        Quorate quorate = builder.ownerName(owner).open(isForSweep ? Sweep.backend(backend) : backend);
         clients.put(quorate, new TestClient(owner, quorate, backend));
         return quorate;
     }

@@ -13,6 +13,9 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 // The first start takes a lock, as most test suites do.
                 "io.quorate.lease",
                 "io.quorate.lock",
+                // A sweep knows the exceptions that its faults cause.
+                "io.quorate.breaker",
+                "io.quorate.config",
                 "io.quorate.recipe",
                 "io.quorate.spi..",
                 "io.quorate.internal",

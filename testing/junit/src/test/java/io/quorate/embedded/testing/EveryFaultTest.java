@@ -7,11 +7,17 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMetho
 import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
+import io.quorate.config.ConfigWatcher;
 import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.leader.LeaderElection;
+import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import io.quorate.testing.AlteredBackend;
+import java.io.Flushable;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.List;
@@ -96,11 +102,10 @@ class EveryFaultTest {
         EngineExecutionResults results = run(TypicalMistakes.Mistaken.class, "unguardedCommit");
 
         assertThat(names(results.testEvents().started()))
-                .hasSize(2 + 2 * 16)
+                .hasSize(2 + 2 * (15 + 7))
                 .startsWith(
                         "no fault",
                         "no fault, ben first",
-                        "ana loses the session before asking for /locks/numbers",
                         "ana loses the session after getting lock 'numbers'",
                         "ana stalls after getting lock 'numbers'",
                         "ana is slow after getting lock 'numbers'",
@@ -109,13 +114,14 @@ class EveryFaultTest {
                         "ana stalls after reading /a",
                         "ana is slow after reading /a",
                         "ana loses the session before writing /a",
+                        "ana loses the request for writing /a",
                         "ana loses the reply to writing /a",
                         "ana stalls before writing /a",
                         "ana is slow before writing /a",
                         "ana loses the session after writing /a",
                         "ana stalls after writing /a",
                         "ana is slow after writing /a",
-                        "ana loses the session before releasing /locks/numbers");
+                        "ben loses the session after getting lock 'numbers', ana first");
         assertThat(names(results.testEvents().failed()))
                 .containsExactly(
                         "ana stalls after reading /a",
@@ -158,12 +164,12 @@ class EveryFaultTest {
             neverRuns               | has tested nothing
             catchesTheFailure       | has tested nothing
             hasNoRival              | at least two instances
-            hasAnIdleRival          | ben took no step
+            takesNoStep             | no instance took a step
             sharesAClient           | its own client
-            usesAForeignClient      | cannot see the requests
+            usesAForeignClient      | cannot see the calls
             skipsAStep              | do not repeat: this run did not reach
             addsAStep               | do not repeat: this run has the new step
-            exceedsTheBound         | needs 6 runs, but maxRuns is 3
+            exceedsTheBound         | needs 8 runs, but maxRuns is 3
             cannotEndSessions       | could not be injected
             assertsInItsWork        | no fault explains it: java.lang.AssertionError
             throwsSomethingElse     | no fault explains it: java.lang.IllegalStateException
@@ -179,6 +185,44 @@ class EveryFaultTest {
     }
 
     @Test
+    void backgroundRequestsAndPollingAreNoSteps() {
+        Events runs = run(Timed.class, "pollsBesideRecipes").testEvents();
+
+        assertThat(names(runs.succeeded()))
+                .isEqualTo(names(runs.started()))
+                .containsExactly(
+                        "no fault",
+                        "no fault, ben first",
+                        "ana loses the session before reading /a",
+                        "ana loses the session after reading /a",
+                        "ana stalls after reading /a",
+                        "ana is slow after reading /a",
+                        "ana loses the session before reading /a, ben first",
+                        "ana loses the session after reading /a, ben first");
+    }
+
+    @Test
+    void runIsSkippedIfATaskMissesItsStep() {
+        Events runs = run(Timed.class, "taskTakesAStepByChance").testEvents();
+
+        assertThat(names(runs.failed())).isEmpty();
+        assertThat(names(runs.aborted())).hasSize(4).allMatch(name -> name.contains("'by chance' (task)"));
+        assertThat(names(runs.succeeded())).contains("ana stalls at the start of leader election 'mail' (task)");
+    }
+
+    @Gate
+    @Test
+    void leaseThatAnExceptionLeavesOpenIsFound() {
+        EngineExecutionResults results =
+                run(select(Flawed.class, "leaksItsLease"), Map.of("quorate.fault", "ana fails at Flushable.flush"));
+
+        assertThat(failures(results)).singleElement().satisfies(failure -> {
+            assertThat(failure).hasMessageContaining("ben waits behind others in /locks/file; close each lease");
+            assertThat(failure).hasStackTraceContaining("ana throws " + IOException.class.getName());
+        });
+    }
+
+    @Test
     void sweepStopsIfTheRunWithoutFaultsFails() {
         assertThat(names(run(Flawed.class, "failsWithoutAFault").testEvents().started()))
                 .containsExactly("no fault");
@@ -190,6 +234,48 @@ class EveryFaultTest {
         EngineExecutionResults results = run(select(Flawed.class, "blocksItsRival"), Map.of("quorate.fault", STALL));
 
         results.testEvents().assertStatistics(statistics -> statistics.succeeded(3));
+    }
+
+    /** Correct tests whose requests differ between runs. */
+    @QuorateTest(members = 1)
+    static class Timed {
+
+        @EveryFault
+        void pollsBesideRecipes(Quorate ana, Quorate ben, Sweep sweep, TestInfo run) {
+            sweep.add("ana", ana, () -> {
+                ConfigWatcher<?> watcher = ana.watchConfig("range", TypicalMistakes.Range.class);
+                try (watcher;
+                        LeaderLatch latch = ana.leaderLatch("mail")) {
+                    latch.start();
+                    for (int poll = 0; poll < run.getDisplayName().length(); poll++) {
+                        ana.get(Key.of("/a"));
+                    }
+                }
+            });
+            sweep.add("ben", ben, () -> {});
+            sweep.run();
+        }
+
+        @EveryFault
+        void taskTakesAStepByChance(Quorate ana, Quorate ben, Sweep sweep, TestInfo run) {
+            CountDownLatch done = new CountDownLatch(1);
+            sweep.add("ana", ana, () -> {
+                try (LeaderElection election = LeaderElection.builder("mail")
+                        .requeue(LeaderElection.Requeue.NEVER)
+                        .task(term -> {
+                            if (run.getDisplayName().startsWith("no fault")) {
+                                Sweep.mark(ana, "by chance");
+                            }
+                            done.countDown();
+                        })
+                        .build(ana)) {
+                    election.start();
+                    done.await();
+                }
+            });
+            sweep.add("ben", ben, () -> {});
+            sweep.run();
+        }
     }
 
     /** Tests that must not pass, except for the last one. */
@@ -262,9 +348,10 @@ class EveryFaultTest {
         }
 
         @EveryFault
-        void hasAnIdleRival() {
+        void takesNoStep() {
+            sweep.add("ana", ana, () -> {});
             sweep.add("ben", ben, () -> {});
-            hasNoRival();
+            sweep.run();
         }
 
         @EveryFault
@@ -346,6 +433,17 @@ class EveryFaultTest {
         @EveryFault(timeoutMillis = 200)
         void hangs() {
             runWith(new CountDownLatch(1)::await);
+        }
+
+        @EveryFault(timeoutMillis = 4_000)
+        void leaksItsLease() {
+            runWith(() -> flush(ana), () -> flush(ben));
+        }
+
+        private static void flush(Quorate client) throws InterruptedException, IOException {
+            LockLease lease = client.lock("file").acquire();
+            Sweep.marked(client, Flushable.class, () -> {}).flush();
+            lease.close();
         }
 
         @EveryFault

@@ -7,6 +7,12 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
+import io.quorate.breaker.CircuitBreaker;
+import io.quorate.breaker.CircuitBreakerOptions;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.ConfigWatcher;
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
@@ -16,9 +22,11 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.BeforeEach;
@@ -208,10 +216,13 @@ abstract class TypicalMistakes {
             try (LeaderElection election = LeaderElection.builder("mailer")
                     .requeue(LeaderElection.Requeue.NEVER)
                     .task(term -> {
-                        for (int mail = 0; mail < 3 && !(correct && term.shouldStop()); mail++) {
-                            outside(client).send(() -> effects.add(term.token()));
+                        try {
+                            for (int mail = 0; mail < 3 && !(correct && term.shouldStop()); mail++) {
+                                outside(client).send(() -> effects.add(term.token()));
+                            }
+                        } finally {
+                            done.countDown();
                         }
-                        done.countDown();
                     })
                     .build(client)) {
                 election.start();
@@ -318,5 +329,123 @@ abstract class TypicalMistakes {
             ana.commit(Commit.builder().delete(claim).build());
         }
         assertThat(effects).hasSizeLessThan(2);
+    }
+
+    @EveryFault
+    void unknownOutcomeThatTheRivalOverwrites(Sweep sweep) throws InterruptedException {
+        AtomicLong announced = new AtomicLong();
+        runTwice(sweep, (client, name) -> {
+            long price = name.equals("ana") ? 1 : 2;
+            synchronized (announced) {
+                try {
+                    client.commit(Commit.builder().update(A, number(price)).build());
+                    announced.set(price);
+                } catch (OutcomeUnknownException e) {
+                    if (correct) {
+                        announced.set(read(client, A));
+                    }
+                }
+            }
+        });
+        assertThat(announced).hasValue(read(ana, A));
+    }
+
+    @EveryFault
+    void unknownOutcomeTakenForASuccess(Sweep sweep) throws InterruptedException {
+        runTwice(sweep, (client, name) -> {
+            boolean isKnown = client.atomicLong(name)
+                    .addAndGetAsync(1)
+                    .handle((sum, failure) -> failure == null)
+                    .get();
+            if (!isKnown && correct && client.atomicLong(name).get() == 0) {
+                client.atomicLong(name).addAndGet(1);
+            }
+        });
+        assertThat(ana.atomicLong("ana").get() + ana.atomicLong("ben").get()).isEqualTo(2);
+    }
+
+    @EveryFault
+    void onlyTheLeaderWorksWithoutAFence(Sweep sweep) {
+        FencingGate gate = FencingGate.create();
+        try (LeaderLatch ofAna = ana.leaderLatch("mail");
+                LeaderLatch ofBen = ben.leaderLatch("mail")) {
+            ofAna.start();
+            ofBen.start();
+            runTwice(
+                    sweep,
+                    (client, name) -> (name.equals("ana") ? ofAna : ofBen)
+                            .leadership()
+                            .ifPresent(term -> {
+                                Runnable write = () -> effects.add(term.token());
+                                outside(client).send(correct ? () -> gate.run(term.token(), write) : write);
+                            }));
+        }
+        assertThat(effects).isSorted();
+    }
+
+    @EveryFault
+    void jobWritesWithoutItsGuard(Sweep sweep) throws InterruptedException {
+        runTwice(sweep, (client, name) -> {
+            CountDownLatch done = new CountDownLatch(1);
+            ScheduledJob job = client.startJob("report", Schedule.every(Duration.ofSeconds(1)), run -> {
+                try {
+                    Commit.Builder commit = correct ? Commit.builder().guard(run.guard()) : Commit.builder();
+                    client.commit(commit.update(A, number(run.token())).build());
+                    effects.add(run.token());
+                } finally {
+                    done.countDown();
+                }
+            });
+            try (job) {
+                done.await();
+            }
+        });
+        assertThat(read(ana, A))
+                .isGreaterThanOrEqualTo(effects.stream().max(Long::compare).orElseThrow());
+    }
+
+    record Range(long min, long max) {}
+
+    @EveryFault
+    void configurationReadTwice(Sweep sweep) throws InterruptedException {
+        ben.configPublisher("range")
+                .publish(ConfigUpdate.create().set("min", "5").set("max", "6"));
+        try (ConfigWatcher<Range> range = ana.watchConfig("range", Range.class)) {
+            sweep.add("ana", ana, () -> {
+                Range first = range.current().value();
+                Sweep.mark(ana, "request");
+                effects.add((correct ? first : range.current().value()).max() - first.min());
+            });
+            sweep.add(
+                    "ben",
+                    ben,
+                    () -> ben.configPublisher("range")
+                            .publish(ConfigUpdate.create().set("min", "1").set("max", "2")));
+            sweep.run();
+        }
+        assertThat(effects).containsExactly(1L);
+    }
+
+    @EveryFault
+    void fallbackHidesFailuresFromTheBreaker(Sweep sweep) {
+        CircuitBreakerOptions options = CircuitBreakerOptions.builder()
+                .minimumNumberOfCalls(1)
+                .waitDurationInOpenState(Duration.ofHours(1))
+                .build();
+        List<CircuitBreaker> failed = new CopyOnWriteArrayList<>();
+        runTwice(sweep, (client, name) -> {
+            CircuitBreaker breaker = CircuitBreaker.of(client, "bank", options);
+            breaker.run(() -> {
+                try {
+                    outside(client).send(() -> {});
+                } catch (RuntimeException e) {
+                    failed.add(breaker);
+                    if (correct) {
+                        throw e;
+                    }
+                }
+            });
+        });
+        assertThat(failed).allMatch(breaker -> breaker.state() == CircuitBreaker.State.OPEN);
     }
 }

@@ -39,7 +39,7 @@ final class TestBackend implements AutoCloseable {
     /** Registers the bean on which the client of one instance opens its sessions. */
     static void register(GenericApplicationContext context, Supplier<TestBackend> shared, String... dependsOn) {
         context.registerBean(
-                CLIENT_BEAN, Backend.class, () -> Sweep.backend(shared.get().newClient(context)), definition -> {
+                CLIENT_BEAN, Backend.class, () -> Sweep.sharedBackend(shared.get().newClient(context)), definition -> {
                     definition.setDependsOn(dependsOn);
                     definition.setPrimary(true);
                 });
