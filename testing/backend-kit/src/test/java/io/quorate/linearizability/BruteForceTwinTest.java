@@ -3,14 +3,12 @@ package io.quorate.linearizability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.linearizability.testing.CheckReport;
-import io.quorate.linearizability.testing.FencedMutex;
 import io.quorate.linearizability.testing.LinearizabilityChecker;
 import io.quorate.linearizability.testing.Model;
 import io.quorate.linearizability.testing.Operation;
 import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Outcome.Returned;
 import io.quorate.linearizability.testing.Outcome.Unknown;
-import io.quorate.linearizability.testing.SequenceCounter;
 import io.quorate.linearizability.testing.Verdict;
 import io.quorate.linearizability.testing.VersionedStore;
 import io.quorate.linearizability.testing.VersionedStore.Committed;
@@ -38,16 +36,6 @@ class BruteForceTwinTest {
     @Test
     void agreesOnTransactions() {
         agrees(VersionedStore.transactional(), SmallHistories::transactions);
-    }
-
-    @Test
-    void agreesOnCounters() {
-        agrees(SequenceCounter.model(), SmallHistories::counter);
-    }
-
-    @Test
-    void agreesOnMutexes() {
-        agrees(FencedMutex.model(), SmallHistories::mutex);
     }
 
     @Test

@@ -3,16 +3,12 @@ package io.quorate.linearizability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.linearizability.testing.FencedMutex;
 import io.quorate.linearizability.testing.HistoryFormat;
 import io.quorate.linearizability.testing.HistoryRecorder;
 import io.quorate.linearizability.testing.HistoryRecorder.Invocation;
 import io.quorate.linearizability.testing.Operation;
 import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Outcome;
-import io.quorate.linearizability.testing.SequenceCounter;
-import io.quorate.linearizability.testing.SequenceCounter.Current;
-import io.quorate.linearizability.testing.SequenceCounter.Next;
 import io.quorate.linearizability.testing.VersionedStore;
 import io.quorate.linearizability.testing.VersionedStore.Create;
 import io.quorate.linearizability.testing.VersionedStore.Entries;
@@ -33,39 +29,39 @@ class HistoryTest {
     @Test
     void recorderKeepsTimesInputsAndOutcomes() {
         AtomicLong clock = new AtomicLong(-500);
-        HistoryRecorder<SequenceCounter.Input, Long> recorder = HistoryRecorder.timedBy(clock::get);
+        HistoryRecorder<String, Long> recorder = HistoryRecorder.timedBy(clock::get);
         clock.set(-490);
-        Invocation<SequenceCounter.Input, Long> first = recorder.call(1, new Next("c"));
+        Invocation<String, Long> first = recorder.call(1, "next");
         clock.set(-480);
-        Invocation<SequenceCounter.Input, Long> second = recorder.call(2, new Next("c"));
-        Invocation<SequenceCounter.Input, Long> third = recorder.call(3, new Next("c"));
-        recorder.call(4, new Current("c"));
+        Invocation<String, Long> second = recorder.call(2, "next");
+        Invocation<String, Long> third = recorder.call(3, "next");
+        recorder.call(4, "current");
         clock.set(-470);
         first.returned(1L);
         second.unknown();
         third.failed();
         assertThat(recorder.history().toString()).isEqualTo("""
-                1 [10, 30] next "c" -> 1
-                2 [20, -] next "c" unknown
-                3 [20, 30] next "c" failed
-                4 [20, -] current "c" unknown""");
+                1 [10, 30] next -> 1
+                2 [20, -] next unknown
+                3 [20, 30] next failed
+                4 [20, -] current unknown""");
     }
 
     @Test
     void countingRecorderOrdersWhatAClockWouldCallSimultaneous() {
-        HistoryRecorder<SequenceCounter.Input, Long> recorder = HistoryRecorder.counting();
-        recorder.call(1, new Next("c")).returned(1L);
-        recorder.call(2, new Next("c")).returned(2L);
+        HistoryRecorder<String, Long> recorder = HistoryRecorder.counting();
+        recorder.call(1, "next").returned(1L);
+        recorder.call(2, "next").returned(2L);
         assertThat(recorder.history().toString()).isEqualTo("""
-                1 [1, 2] next "c" -> 1
-                2 [3, 4] next "c" -> 2""");
+                1 [1, 2] next -> 1
+                2 [3, 4] next -> 2""");
     }
 
     @Test
     void historyAlreadyTakenDoesNotChange() {
-        HistoryRecorder<SequenceCounter.Input, Long> recorder = HistoryRecorder.counting();
-        Invocation<SequenceCounter.Input, Long> call = recorder.call(1, new Next("c"));
-        OperationHistory<SequenceCounter.Input, Long> before = recorder.history();
+        HistoryRecorder<String, Long> recorder = HistoryRecorder.counting();
+        Invocation<String, Long> call = recorder.call(1, "next");
+        OperationHistory<String, Long> before = recorder.history();
         call.returned(1L);
         assertThat(before.operations().get(0).outcome()).isInstanceOf(Outcome.Unknown.class);
         assertThat(recorder.history().operations().get(0).outcome()).isInstanceOf(Outcome.Returned.class);
@@ -73,8 +69,7 @@ class HistoryTest {
 
     @Test
     void invocationIsSettledOnce() {
-        Invocation<SequenceCounter.Input, Long> call =
-                HistoryRecorder.<SequenceCounter.Input, Long>counting().call(1, new Next("c"));
+        Invocation<String, Long> call = HistoryRecorder.<String, Long>counting().call(1, "next");
         call.unknown();
         assertThatThrownBy(() -> call.returned(1L))
                 .isInstanceOf(IllegalStateException.class)
@@ -83,18 +78,17 @@ class HistoryTest {
 
     @Test
     void operationsAreOrderedByTheirCalls() {
-        Operation<SequenceCounter.Input, Long> early = Operation.returned(1, 1, 9, new Next("c"), 1L);
-        Operation<SequenceCounter.Input, Long> late = Operation.returned(2, 2, 3, new Next("c"), 2L);
+        Operation<String, Long> early = Operation.returned(1, 1, 9, "next", 1L);
+        Operation<String, Long> late = Operation.returned(2, 2, 3, "next", 2L);
         assertThat(OperationHistory.of(late, early).operations()).containsExactly(early, late);
     }
 
     @Test
     void operationThatContradictsItselfIsRefused() {
-        assertThatThrownBy(() -> Operation.returned(1, 5, 4, new Next("c"), 1L))
+        assertThatThrownBy(() -> Operation.returned(1, 5, 4, "next", 1L)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Operation.returned(1, 5, Operation.NEVER, "next", 1L))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> Operation.returned(1, 5, Operation.NEVER, new Next("c"), 1L))
-                .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new Operation<>(1, 5, 6, new Next("c"), new Outcome.Unknown<Long>()))
+        assertThatThrownBy(() -> new Operation<>(1, 5, 6, "next", new Outcome.Unknown<Long>()))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -104,8 +98,6 @@ class HistoryTest {
         for (int seed = 0; seed < 100; seed++) {
             survives(VersionedStore.format(), SmallHistories.transactions(new Random(seed)), file);
             survives(VersionedStore.format(), SmallHistories.register(new Random(seed)), file);
-            survives(FencedMutex.format(), SmallHistories.mutex(new Random(seed)), file);
-            survives(SequenceCounter.format(), SmallHistories.counter(new Random(seed)), file);
         }
     }
 
@@ -126,8 +118,8 @@ class HistoryTest {
 
     @Test
     void commentsAndEmptyLinesAreSkipped() {
-        assertThat(SequenceCounter.format()
-                        .parse("# seed 42\n\n1 [1, 2] next \"c\" -> 1\n")
+        assertThat(VersionedStore.format()
+                        .parse("# seed 42\n\n1 [1, 2] get \"c\" -> absent\n")
                         .size())
                 .isEqualTo(1);
     }
@@ -136,17 +128,17 @@ class HistoryTest {
     void malformedLineIsNamed() {
         for (String line : new String[] {
             "nonsense",
-            "1 [1, 2] next \"c\"",
-            "1 [1, 2] next c -> 1",
-            "1 [1, 2] next \"c\" more -> 1",
-            "1 [1, 2] next -> 1",
-            "1 [1, 2] next null -> 1",
-            "1 [1, 2] jump \"c\" -> 1",
-            "1 [2, 1] next \"c\" -> 1",
-            "1 [1, -] next \"c\" -> 1",
-            "1 [1, 2] next \"c\" -> one"
+            "1 [1, 2] get \"c\"",
+            "1 [1, 2] get c -> absent",
+            "1 [1, 2] get \"c\" more -> absent",
+            "1 [1, 2] get -> absent",
+            "1 [1, 2] get null -> absent",
+            "1 [1, 2] jump \"c\" -> absent",
+            "1 [2, 1] get \"c\" -> absent",
+            "1 [1, -] get \"c\" -> absent",
+            "1 [1, 2] get \"c\" -> one"
         }) {
-            assertThatThrownBy(() -> SequenceCounter.format().parse(line))
+            assertThatThrownBy(() -> VersionedStore.format().parse(line))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining(line);
         }

@@ -9,12 +9,16 @@ import io.quorate.linearizability.testing.Model;
 import io.quorate.linearizability.testing.Operation;
 import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.PartitionReport;
-import io.quorate.linearizability.testing.SequenceCounter;
-import io.quorate.linearizability.testing.SequenceCounter.Next;
 import io.quorate.linearizability.testing.Verdict;
 import io.quorate.linearizability.testing.VersionedStore;
+import io.quorate.linearizability.testing.VersionedStore.Absent;
+import io.quorate.linearizability.testing.VersionedStore.Committed;
+import io.quorate.linearizability.testing.VersionedStore.Create;
+import io.quorate.linearizability.testing.VersionedStore.Found;
+import io.quorate.linearizability.testing.VersionedStore.Get;
 import io.quorate.linearizability.testing.VersionedStore.Input;
 import io.quorate.linearizability.testing.VersionedStore.Output;
+import io.quorate.linearizability.testing.VersionedStore.Update;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -36,10 +40,9 @@ class LinearizabilityCheckerTest {
 
     @Test
     void exhaustedStepLimitIsUnknownAndNeverASuccess() {
-        OperationHistory<SequenceCounter.Input, Long> hard = duplicateAmongConcurrent(12);
-        LinearizabilityChecker<SequenceCounter.Input, Long> checker =
-                LinearizabilityChecker.of(SequenceCounter.model()).withStepLimit(10);
-        CheckReport<SequenceCounter.Input, Long> report = checker.check(hard);
+        OperationHistory<Input, Output> hard = duplicateAmongConcurrent(12);
+        LinearizabilityChecker<Input, Output> checker = registers.withStepLimit(10);
+        CheckReport<Input, Output> report = checker.check(hard);
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.steps()).isEqualTo(10);
         assertThatThrownBy(() -> checker.assertLinearizable(hard))
@@ -59,12 +62,10 @@ class LinearizabilityCheckerTest {
 
     @Test
     void refutationOutweighsAnObjectThatIsNotDecided() {
-        List<Operation<SequenceCounter.Input, Long>> operations =
+        List<Operation<Input, Output>> operations =
                 new ArrayList<>(duplicateAmongConcurrent(12).operations());
-        operations.add(Operation.returned(1, 1, 2, new Next("wrong"), 7L));
-        CheckReport<SequenceCounter.Input, Long> report = LinearizabilityChecker.of(SequenceCounter.model())
-                .withStepLimit(10)
-                .check(OperationHistory.of(operations));
+        operations.add(Operation.returned(1, 1, 2, new Get("wrong"), new Found("a", 1, 1)));
+        CheckReport<Input, Output> report = registers.withStepLimit(10).check(OperationHistory.of(operations));
         assertThat(report.verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
         assertThat(report.first(Verdict.UNKNOWN)).isPresent();
     }
@@ -91,13 +92,12 @@ class LinearizabilityCheckerTest {
     /** Each subset of the reads would be a new configuration, were the order of reads that change nothing tried. */
     @Test
     void concurrentReadsCostOneStepEach() {
-        List<Operation<SequenceCounter.Input, Long>> operations = new ArrayList<>();
+        List<Operation<Input, Output>> operations = new ArrayList<>();
         for (int client = 0; client < 30; client++) {
-            operations.add(Operation.returned(client, 1, 2, new SequenceCounter.Current("c"), 0L));
+            operations.add(Operation.returned(client, 1, 2, new Get("c"), new Absent()));
         }
-        operations.add(Operation.returned(30, 3, 4, new Next("c"), 2L));
-        CheckReport<SequenceCounter.Input, Long> report =
-                LinearizabilityChecker.of(SequenceCounter.model()).check(OperationHistory.of(operations));
+        operations.add(Operation.returned(30, 3, 4, new Get("c"), new Found("a", 1, 1)));
+        CheckReport<Input, Output> report = registers.check(OperationHistory.of(operations));
         assertThat(report.verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
         assertThat(report.steps()).isEqualTo(31);
     }
@@ -160,11 +160,13 @@ class LinearizabilityCheckerTest {
                 .hasMessageContaining("whole history:");
     }
 
-    /** Concurrent draws of 1..n where n-1 was handed out twice: only an exhaustive search can tell. */
-    private static OperationHistory<SequenceCounter.Input, Long> duplicateAmongConcurrent(int n) {
-        List<Operation<SequenceCounter.Input, Long>> operations = new ArrayList<>();
-        for (int i = 1; i <= n; i++) {
-            operations.add(Operation.returned(i, 1, 2, new Next("c"), (long) Math.min(i, n - 1)));
+    /** Concurrent writes of which two have the same revision: only an exhaustive search can tell. */
+    private static OperationHistory<Input, Output> duplicateAmongConcurrent(int n) {
+        List<Operation<Input, Output>> operations = new ArrayList<>();
+        operations.add(Operation.returned(0, 1, 2, new Create("c", "a"), new Committed(1)));
+        for (int i = 2; i <= n; i++) {
+            operations.add(Operation.returned(
+                    i, 1, 2, new Update("c", "a", VersionedStore.ANY), new Committed(Math.min(i, n - 1))));
         }
         return OperationHistory.of(operations);
     }

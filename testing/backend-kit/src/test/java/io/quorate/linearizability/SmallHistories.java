@@ -1,22 +1,13 @@
 package io.quorate.linearizability;
 
-import io.quorate.linearizability.testing.FencedMutex;
-import io.quorate.linearizability.testing.FencedMutex.Acquire;
-import io.quorate.linearizability.testing.FencedMutex.Acquired;
-import io.quorate.linearizability.testing.FencedMutex.Busy;
-import io.quorate.linearizability.testing.FencedMutex.NotHeld;
-import io.quorate.linearizability.testing.FencedMutex.Release;
-import io.quorate.linearizability.testing.FencedMutex.Released;
 import io.quorate.linearizability.testing.Operation;
 import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Outcome;
 import io.quorate.linearizability.testing.Outcome.Returned;
-import io.quorate.linearizability.testing.SequenceCounter;
 import io.quorate.linearizability.testing.VersionedStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Random histories of at most seven operations, about half of them wrong: correct ones, some of which are spoilt
@@ -34,38 +25,6 @@ final class SmallHistories {
 
     static OperationHistory<VersionedStore.Input, VersionedStore.Output> transactions(Random random) {
         return spoil(random, new StoreWorkload(random, "a", "b").transactions(size(random), 3, LOST_REPLIES));
-    }
-
-    static OperationHistory<SequenceCounter.Input, Long> counter(Random random) {
-        AtomicLong counter = new AtomicLong();
-        return spoil(
-                random,
-                new ConcurrentSimulation<SequenceCounter.Input, Long>(
-                                random,
-                                3,
-                                LOST_REPLIES,
-                                () -> random.nextInt(3) > 0
-                                        ? new SequenceCounter.Next("c")
-                                        : new SequenceCounter.Current("c"),
-                                input -> input instanceof SequenceCounter.Next
-                                        ? counter.incrementAndGet()
-                                        : counter.get())
-                        .run(size(random)));
-    }
-
-    static OperationHistory<FencedMutex.Input, FencedMutex.Output> mutex(Random random) {
-        PlainMutex mutex = new PlainMutex();
-        return spoil(
-                random,
-                new ConcurrentSimulation<FencedMutex.Input, FencedMutex.Output>(
-                                random,
-                                3,
-                                LOST_REPLIES,
-                                () -> random.nextBoolean()
-                                        ? new Acquire("m")
-                                        : new Release("m", Math.max(0, mutex.token - random.nextInt(2))),
-                                mutex::apply)
-                        .run(size(random)));
     }
 
     private static int size(Random random) {
@@ -111,24 +70,5 @@ final class SmallHistories {
 
     private static <I, O> Operation<I, O> end(Operation<I, O> operation, long returnTime, Outcome<O> outcome) {
         return new Operation<>(operation.client(), operation.callTime(), returnTime, operation.input(), outcome);
-    }
-
-    private static final class PlainMutex {
-        private boolean held;
-        private long token;
-
-        FencedMutex.Output apply(FencedMutex.Input input) {
-            if (input instanceof Release release) {
-                boolean holds = held && token == release.token();
-                held = held && !holds;
-                return holds ? new Released() : new NotHeld();
-            }
-            if (held) {
-                return new Busy();
-            }
-            held = true;
-            token++;
-            return new Acquired(token);
-        }
     }
 }

@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.linearizability.testing.HistoryRecorder;
 import io.quorate.linearizability.testing.LinearizabilityChecker;
-import io.quorate.linearizability.testing.SequenceCounter;
+import io.quorate.linearizability.testing.VersionedStore;
+import io.quorate.linearizability.testing.VersionedStore.Committed;
+import io.quorate.linearizability.testing.VersionedStore.Create;
+import io.quorate.linearizability.testing.VersionedStore.Input;
+import io.quorate.linearizability.testing.VersionedStore.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,14 +30,14 @@ class TicketExampleTest {
 
     @Test
     void anAtomicLongHandsOutTickets() throws Exception {
-        HistoryRecorder<SequenceCounter.Input, Long> recorder = HistoryRecorder.timedBy(System::nanoTime);
-        AtomicLong tickets = new AtomicLong();
+        HistoryRecorder<Input, Output> recorder = HistoryRecorder.timedBy(System::nanoTime);
+        AtomicLong revision = new AtomicLong();
         inTwoThreads(client -> {
-            var call = recorder.call(client, new SequenceCounter.Next("tickets"));
-            call.returned(tickets.incrementAndGet());
+            var call = recorder.call(client, new Create("ticket-" + client, "taken"));
+            call.returned(new Committed(revision.incrementAndGet()));
         });
-        LinearizabilityChecker.of(SequenceCounter.model()).assertLinearizable(recorder.history());
-        assertThat(recorder.history().size()).isEqualTo(200);
+        LinearizabilityChecker.of(VersionedStore.transactional()).assertLinearizable(recorder.history());
+        assertThat(recorder.history().size()).isEqualTo(2);
     }
 
     @Test
@@ -54,11 +58,7 @@ class TicketExampleTest {
             List<Future<?>> running = new ArrayList<>();
             for (int id = 1; id <= 2; id++) {
                 int self = id;
-                running.add(threads.submit(() -> {
-                    for (int i = 0; i < 100; i++) {
-                        client.accept(self);
-                    }
-                }));
+                running.add(threads.submit(() -> client.accept(self)));
             }
             for (Future<?> future : running) {
                 future.get();

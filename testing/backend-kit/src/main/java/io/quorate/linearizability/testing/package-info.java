@@ -7,23 +7,20 @@
  * <ul>
  *   <li>a {@link io.quorate.linearizability.testing.HistoryRecorder} writes down calls, returns and outcomes,
  *   <li>a {@link io.quorate.linearizability.testing.Model} says what the object may do;
- *       {@link io.quorate.linearizability.testing.VersionedStore},
- *       {@link io.quorate.linearizability.testing.FencedMutex} and
- *       {@link io.quorate.linearizability.testing.SequenceCounter} are ready, and a model of one's own takes a few
- *       lines,
+ *       {@link io.quorate.linearizability.testing.VersionedStore} is ready, and a model of one's own takes a few lines,
  *   <li>a {@link io.quorate.linearizability.testing.LinearizabilityChecker} decides, and explains a refusal.
  * </ul>
  *
- * <p>For example, two clients that draw tickets:
+ * <p>For example, two clients that each create a ticket:
  *
  * <pre>{@code
- * HistoryRecorder<SequenceCounter.Input, Long> recorder = HistoryRecorder.timedBy(System::nanoTime);
- * AtomicLong tickets = new AtomicLong();
+ * HistoryRecorder<Input, Output> recorder = HistoryRecorder.timedBy(System::nanoTime);
+ * AtomicLong revision = new AtomicLong();
  * inTwoThreads(client -> {
- *     var call = recorder.call(client, new SequenceCounter.Next("tickets"));
- *     call.returned(tickets.incrementAndGet());
+ *     var call = recorder.call(client, new Create("ticket-" + client, "taken"));
+ *     call.returned(new Committed(revision.incrementAndGet()));
  * });
- * LinearizabilityChecker.of(SequenceCounter.model()).assertLinearizable(recorder.history());
+ * LinearizabilityChecker.of(VersionedStore.transactional()).assertLinearizable(recorder.history());
  * }</pre>
  *
  * <p>The outcome decides what a history is worth. An operation whose reply was lost is <em>unknown</em>: it may have
