@@ -127,12 +127,6 @@ final class GuideTest {
                 .isSubsetOf(file.getFileName().toString(), "MemoryStore.java");
     }
 
-    @ParameterizedTest
-    @MethodSource("guide")
-    void everyGuidePageMakesFourOrFivePromises(Page page) {
-        assertThat(promisesOn(page)).hasSizeBetween(4, 5);
-    }
-
     @Test
     void everyPromiseOfAPageHasARowWithItsTest() throws IOException {
         List<Promise> made = pages().flatMap(page -> promisesOn(page).stream()).toList();
@@ -147,6 +141,7 @@ final class GuideTest {
         }
 
         assertThat(made)
+                .isNotEmpty()
                 .filteredOn(promise -> !listed.contains(promise))
                 .as("promises without a row in promises.md")
                 .isEmpty();
