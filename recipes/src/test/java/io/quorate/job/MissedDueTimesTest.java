@@ -84,6 +84,14 @@ final class MissedDueTimesTest {
         assertThat(skipped(record)).extracting(Run::reason).containsExactly("the job was paused");
     }
 
+    @Test
+    void pauseBeforeTheFirstDecisionRecordsItsDueTimes() {
+        JobRecord record =
+                minutely.claim(NEW_JOB.resumed(at(2, 10)), term(1), at(2, 20)).record();
+
+        assertThat(skipped(record)).extracting(Run::reason).containsExactly("the job was paused");
+    }
+
     /** The clock was set back to minute 3. A scheduled run shows that minute 4 has run; a request shows nothing. */
     @ParameterizedTest
     @CsvSource({"false, 6", "true, 4"})

@@ -15,9 +15,11 @@ import io.quorate.embedded.tree.txn.Txn;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.ZabConfig;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +70,7 @@ public final class SteppedEnsemble {
     private final Map<Integer, Member> members = new TreeMap<>();
     private final Map<Integer, DurableStore> stores = new TreeMap<>();
     private final Map<Integer, Integer> rounds = new TreeMap<>();
+    private final Set<Integer> paused = new HashSet<>();
     private final List<Integer> ids;
     private final EnsembleDirectory directory;
     private long nanos;
@@ -146,6 +149,15 @@ public final class SteppedEnsemble {
         start(id);
     }
 
+    /** Leaves a member out of all ticks until it resumes. Its messages wait. */
+    public void pause(int id) {
+        paused.add(id);
+    }
+
+    public void resume(int id) {
+        paused.remove(id);
+    }
+
     /** Lets files of other programs take all but so many bytes of a member's volume. */
     void leaveFree(int id, long bytes) {
         node(id).disk.limitTo(node(id).disk.used() + bytes);
@@ -164,11 +176,13 @@ public final class SteppedEnsemble {
         nanos += TimeUnit.MILLISECONDS.toNanos(100);
         rounds.clear();
         stores.values().forEach(DurableStore::perform);
-        members.values().forEach(Member::tick);
+        List<Integer> running =
+                members.keySet().stream().filter(id -> !paused.contains(id)).toList();
+        running.forEach(id -> member(id).tick());
         boolean worked = true;
         while (worked) {
             worked = false;
-            for (int id : members.keySet()) {
+            for (int id : running) {
                 worked |= member(id).runOnce();
                 worked |= member(id).runInBackground();
                 worked |= runStore(id);

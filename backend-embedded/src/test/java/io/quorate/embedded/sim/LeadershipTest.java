@@ -3,6 +3,8 @@ package io.quorate.embedded.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Commit;
+import io.quorate.Key;
 import io.quorate.embedded.member.RuntimeFlaw;
 import io.quorate.embedded.tree.txn.AccessList;
 import io.quorate.embedded.tree.txn.CreateMode;
@@ -104,6 +106,19 @@ class LeadershipTest {
         run(1);
 
         assertThat(readAt).containsExactly(written);
+    }
+
+    @Test
+    void writeJustBeforeTheExpiryCheckKeepsItsSession() {
+        // The session has been silent for 2 of its 1,000 ticks. Its timeout ends while the leader does not tick.
+        run(997);
+        world.timeline().runFor(2 * ObservedEnsemble.TICK);
+        Commit commit = Commit.builder().create(Key.of("/late"), null).build();
+        leader.member().requireServing().submit(new Request.Write(session, 1, 0, commit));
+
+        run(5);
+
+        assertThat(leader.member().state().session(session)).isPresent();
     }
 
     @Test

@@ -64,6 +64,9 @@ record ScheduleMutant(String name, Kind kind, List<Mutation> mutations, String f
                 SourceBug.CLOSE_LEAVES_A_NODE, SourceBug.RETRY_REPEATED, SourceBug.MEMBER_APPLIES_HALF_A_COMMIT)) {
             all.add(new ScheduleMutant("STATE_" + bug, Kind.ENGINE, bug.mutations, NO_FLAW, ""));
         }
+        for (EngineBug bug : EngineBug.values()) {
+            all.add(new ScheduleMutant("ENGINE_" + bug, Kind.ENGINE, bug.mutations, NO_FLAW, ""));
+        }
         for (RecipeBug bug : RecipeBug.values()) {
             Kind kind = bug.isInBackups() ? Kind.BACKUPS : Kind.RECIPES;
             all.add(new ScheduleMutant("RECIPE_" + bug, kind, bug.mutations(), NO_FLAW, bug.workload()));

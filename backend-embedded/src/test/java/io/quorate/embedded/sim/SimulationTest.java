@@ -7,8 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SimulationTest {
 
@@ -29,36 +27,6 @@ class SimulationTest {
         return Stream.of(Rare.values())
                 .filter(event -> simulation.rare(event) == 0)
                 .toList();
-    }
-
-    /** Seeds that once revealed a mistake in the protocol or in the simulation. */
-    @ParameterizedTest
-    @ValueSource(
-            longs = {
-                61,
-                198,
-                206,
-                261,
-                350,
-                1087,
-                1940,
-                6908,
-                8398,
-                9736,
-                11368,
-                35014,
-                40916,
-                222223,
-                269512,
-                1184929,
-                20466234,
-                50428382,
-                494740456989L,
-                494740546345L,
-                494740614169L
-            })
-    void seedThatOnceFailedPasses(long seed) {
-        assertThat(run(seed, new ArrayList<>()).failure()).isNull();
     }
 
     @Test

@@ -5,7 +5,7 @@ import io.quorate.embedded.zab.ZabConfig;
 /** The faults of one run and their frequencies: a random subset with random intensities. */
 final class Swarm implements Pace {
 
-    /** Chosen so that the members do not change in the schedules of the seeds that once revealed a mistake. */
+    /** Separates the random numbers for changes. Another value would make the pinned seeds of mutants stale. */
     private static final long CHANGES = 167_694_416L << 32;
 
     final SimRandom random;

@@ -111,6 +111,15 @@ class FastLeaderElectionPaperTest {
         assertThat(bench.effects.sent(Message.Notification.class)).anyMatch(Message.Notification::candidate);
     }
 
+    /** A member with another list of members may decide first. Without its support, the election would never end. */
+    @Test
+    void memberThatAlreadyFollowsSupportsItsCandidate() {
+        Bench bench = new Bench(1, Bench.disk(1, 2, 1, 1, 5)).connect(2).clear();
+        bench.receive(
+                2, new Message.Notification(RoleName.FOLLOWING, 1, new Vote(1, 5, 1), 1, 5, 0b001, true, true, false));
+        assertThat(bench.effects.sent(Message.Notification.class)).anyMatch(Message.Notification::candidate);
+    }
+
     /** R1: a vote refers to the log on the disk, so the peer sends none before the storage has settled. */
     @Test
     void noVoteIsSentBeforeTheStorageHasSettled() {

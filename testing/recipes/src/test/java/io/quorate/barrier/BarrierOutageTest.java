@@ -12,6 +12,9 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
+import io.quorate.spi.Watch;
+import io.quorate.spi.WatchBatch;
+import io.quorate.spi.WatchListener;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.spi.testing.ServiceState;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -137,6 +141,27 @@ final class BarrierOutageTest extends RecipeContract {
 
         entering.forEach(this::await);
         assertThat(requests).containsOnlyOnce("commit");
+    }
+
+    /** The first state of the watch is then empty, and the embedded backend gives it revision 0. */
+    @Test
+    void partyNoticesARemovalBeforeItsWatchBegins() {
+        List<WatchListener> listeners = new ArrayList<>();
+        Backend backend = AlteredBackend.intercepting(fixture().backend(), (target, method, arguments, call) -> {
+            if (method.equals("watch") && Watch.Scope.SUBTREE.equals(arguments.get(1))) {
+                listeners.add((WatchListener) Objects.requireNonNull(arguments.get(2)));
+                return ((Session) target).watch(QUEUE, Watch.Scope.SUBTREE, batch -> {});
+            }
+            return call.get();
+        });
+        Quorate client = open(backend, options("ana"));
+        List<CompletableFuture<Arrival>> entering = List.of(arrive(client, 2), arrive(client, 2));
+        List<Arrival> working = entering.stream().map(this::await).toList();
+
+        fixture().deleteRaw(QUEUE);
+        listeners.forEach(listener -> listener.onBatch(new WatchBatch(0, true, false, List.of())));
+
+        eventually(() -> working.stream().allMatch(Arrival::isBroken), "the round is broken");
     }
 
     @Test

@@ -11,6 +11,8 @@ import io.quorate.discovery.ServiceSnapshot.Instance;
 import io.quorate.group.Membership;
 import io.quorate.recipe.ModelClients;
 import io.quorate.recipe.RecipeState;
+import io.quorate.spi.Backend;
+import io.quorate.testing.AlteredBackend;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** For how long a balancer ejects an instance, and for how long it keeps one that has vanished. */
@@ -128,6 +131,35 @@ final class BalancerTimesTest extends ModelClients {
         eventually(() -> registration.registered().isPresent(), "it is registered");
         assertThat(registration.state()).isEqualTo(RecipeState.ACTIVE);
         assertThat(registration.lastFailure()).isEmpty();
+    }
+
+    /** Callers may see an entry whose owner knows only that its former attempt has failed. */
+    @Test
+    void registrationDrainsBeforeItKnowsThatItIsListed() {
+        AtomicBoolean refuses = new AtomicBoolean(true);
+        CompletableFuture<Boolean> reply = new CompletableFuture<>();
+        Backend backend = AlteredBackend.of(fixture().backend(), (operation, call) -> {
+            if (!operation.startsWith("enqueue")) {
+                return call.get();
+            }
+            return refuses.getAndSet(false)
+                    ? CompletableFuture.failedFuture(new BackendUnavailableException("overloaded", null))
+                    : ((CompletableFuture<?>) call.get()).thenCombine(reply, (tickets, sent) -> tickets);
+        });
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
+        ServiceRegistration registration = ServiceRegistration.builder(NAME, new Endpoint("pay", 1))
+                .drainTime(Duration.ofSeconds(5))
+                .start(open(backend, options("a")));
+        eventually(() -> !payments.view().isEmpty(), "the caller sees the instance");
+        assertThat(registration.lastFailure()).isPresent();
+
+        CompletableFuture<Void> closed = registration.closeAsync();
+        pass(MOMENT);
+        reply.complete(true);
+        pass(Duration.ofSeconds(4));
+
+        assertThat(closed).isNotDone();
+        await(closed);
     }
 
     @Test

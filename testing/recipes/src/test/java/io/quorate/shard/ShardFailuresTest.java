@@ -34,6 +34,20 @@ final class ShardFailuresTest extends ModelClients {
     }
 
     @Test
+    void failuresStayInARowAcrossAPauseOfTheProcess() {
+        ShardFailures failures = failures();
+        for (int i = 0; i < 4; i++) {
+            failures.failed(0, cause);
+        }
+        pass(600);
+
+        failures.failed(0, cause);
+
+        assertThat(failures.declined()).containsExactly(0);
+        failures.close();
+    }
+
+    @Test
     void pauseDoublesOnlyDuringTwoMinutesOfProbation() {
         ShardFailures failures = failures();
         failures.blocked(0, cause);

@@ -42,6 +42,25 @@ final class ShardHandOverTest extends ShardsOnModel {
     }
 
     @Test
+    void closingOwnerTakesNoShardWithItsNextSession() {
+        ShardHost a = host("a");
+        CompletableFuture<Void> closed = a.startSlow(4).closeAsync();
+        pass(100);
+        // One task delays the close. The other shards are free.
+        stopping().stream().skip(1).forEach(run -> run.end());
+        pass(100);
+
+        fixture().expire(session(a.client));
+        host("b").start(4);
+        pass(5_000);
+        log.obey();
+        pass(2_000);
+
+        assertThat(log.all()).filteredOn(run -> run.instance().equals("a")).hasSize(4);
+        assertThat(closed).isDone();
+    }
+
+    @Test
     void ownerDoesNotWaitForInstancesThatTakeNoShards() {
         ShardOwner a = host("a").start(2);
         host("misconfigured").start(3);

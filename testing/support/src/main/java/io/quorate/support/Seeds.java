@@ -5,8 +5,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
 /**
- * Seeds for tests that search for failures in random schedules. Tests that pin a known failure name their seeds
- * themselves.
+ * Seeds for tests that search for failures in random schedules.
  *
  * <p>The full tier runs all seeds of a test. The other tiers run the first eighth, which is the same for each commit.
  */

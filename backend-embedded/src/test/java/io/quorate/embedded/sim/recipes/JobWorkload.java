@@ -80,7 +80,7 @@ final class JobWorkload implements Workload {
         this.changesSchedule = engine.random().chance(0.7);
         this.firstVariant = engine.random().below(6);
         this.tolerance = Duration.ofMillis(engine.random().between(100, 10_000));
-        // A further random number would change the schedules of the seeds that once failed.
+        // A further random number would make the pinned seeds of mutants stale.
         this.hasHourlyInstance = tolerance.toMillis() % 7 == 0;
     }
 

@@ -10,13 +10,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each tier replays the seeds that once failed. The gate searches with new seeds in its stage {@code schedules}. */
+/** Runs the recipes in fixed schedules. The gate searches with new seeds in its stage {@code schedules}. */
 class RecipeSimulationTest {
 
-    @Full
     @Test
     void contractsOfRecipesHoldInRandomSchedules() {
         Seeds.stream(40)
@@ -63,42 +60,6 @@ class RecipeSimulationTest {
             }
         });
         assertThat(missing).isEmpty();
-    }
-
-    /** Seeds that once revealed a mistake in a recipe, in the engine, or in the simulation. */
-    @ParameterizedTest
-    @ValueSource(
-            longs = {
-                69,
-                148,
-                758,
-                6975,
-                20058,
-                36817,
-                76481,
-                84803,
-                91775,
-                103438,
-                116464,
-                20417386,
-                420000612,
-                420000772,
-                421003100,
-                421011061,
-                80074784,
-                946770823710L,
-                946770829342L,
-                34668986757L,
-                20261224149830L,
-                20261224177860L,
-                20261224603472L,
-                20261224701325L,
-                20261224737127L,
-                20261225112852L,
-                20261225227972L
-            })
-    void seedThatOnceFailedPasses(long seed) {
-        assertThat(new RecipeRun(seed).run(RecipeRun.EVENTS).failure()).isNull();
     }
 
     @Full
