@@ -39,6 +39,21 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "io.quorate.embedded.RemoteMember");
 
     @Override
+    protected Set<String> sleepers() {
+        return Set.of(
+                // These park until work arrives or a deadline passes.
+                "io.quorate.embedded.member.EnsembleLoop",
+                "io.quorate.embedded.session.SharedEventLoop",
+                // These poll or retry real threads, name servers and sockets.
+                "io.quorate.embedded.Host",
+                "io.quorate.embedded.OwnName",
+                "io.quorate.embedded.transport.tcp.AddressChecks",
+                "io.quorate.embedded.transport.tcp.ClusterStart",
+                "io.quorate.embedded.transport.tcp.TcpNetwork",
+                "io.quorate.embedded.zookeeper.PortServer");
+    }
+
+    @Override
     protected Set<String> allowedPackages() {
         return ALLOWED_PACKAGES;
     }

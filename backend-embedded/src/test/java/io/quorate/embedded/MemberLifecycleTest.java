@@ -12,6 +12,7 @@ import io.quorate.embedded.transport.tcp.TcpNetwork;
 import io.quorate.spi.Backend;
 import io.quorate.spi.SessionOptions;
 import io.quorate.support.Gate;
+import io.quorate.support.RealTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -179,10 +180,7 @@ class MemberLifecycleTest {
                         while (!Files.exists(trace)) {
                             Thread.onSpinWait();
                         }
-                        long seen = System.nanoTime();
-                        while (System.nanoTime() - seen < delay) {
-                            Thread.onSpinWait();
-                        }
+                        RealTime.sleep(Duration.ofNanos(delay), "each round closes at a later point of the start");
                         member.close();
                     },
                     "closer");

@@ -13,6 +13,7 @@ import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Backends;
 import io.quorate.support.FreePorts;
+import io.quorate.support.RealTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -138,7 +139,7 @@ final class MemberUriTest {
     @Test
     void openWaitsForTheOthersBeyondTheConnectionTimeout() throws Exception {
         Opening first = new Opening(uri(1, 2, "connection.timeout=2s")).waiting();
-        await().during(Duration.ofMillis(2200)).atMost(LIMIT).until(() -> !first.result.isDone());
+        RealTime.assertStaysTrue(Duration.ofMillis(2200), "the client keeps waiting", () -> !first.result.isDone());
 
         // A lazy client is part of the quorum although it never begins an operation.
         lazy(uri(2, 2));

@@ -4,13 +4,13 @@ import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
+import io.quorate.support.RealTime;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -52,7 +52,7 @@ final class Teller {
                 }
             } catch (SQLException | QuorateException e) {
                 System.out.println(PostgresFence.isRefusal(e) ? "refused" : "failed");
-                TimeUnit.MILLISECONDS.sleep(50);
+                RealTime.sleep(Duration.ofMillis(50), "paces the retries");
             }
         }
     }
@@ -72,7 +72,7 @@ final class Teller {
             lease.ensureHeld();
             // A pause can come after any check.
             System.out.println("working");
-            TimeUnit.MILLISECONDS.sleep(random.nextInt(100));
+            RealTime.sleep(Duration.ofMillis(random.nextInt(100)), "lets a fault strike between check and write");
             // Ends the transaction of a process that is frozen while it has row locks.
             statement.execute("set local idle_in_transaction_session_timeout = '2s';"
                     + " update accounts set balance = case id when " + from + " then " + (read[from] - amount)

@@ -15,6 +15,7 @@ import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
 import io.quorate.support.Gate;
+import io.quorate.support.RealTime;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -180,7 +181,7 @@ final class BusyServerTest {
         await().until(() -> server.throttled.get() == 0);
         session.watch(KEY, Watch.Scope.SUBTREE, recorder);
         await().until(() -> !recorder.batches.isEmpty());
-        await().during(Duration.ofMillis(300)).until(() -> true);
+        RealTime.sleep(Duration.ofMillis(300), "a late removal of the first watch would arrive meanwhile");
         await(other.commit(Commit.builder().update(KEY, null).build()));
 
         await().until(() -> recorder.batches.size() == 2);

@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.Quorate;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.support.Full;
+import io.quorate.support.RealTime;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -167,6 +168,6 @@ final class PausedClientsTest {
     }
 
     private static void waitUntil(long nanos) {
-        await().pollInterval(5, MILLISECONDS).until(() -> System.nanoTime() - nanos >= 0);
+        RealTime.sleep(Duration.ofNanos(nanos - System.nanoTime()), "the server expires sessions in real time");
     }
 }

@@ -1,8 +1,8 @@
 package io.quorate.remote;
 
+import io.quorate.support.RealTime;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -27,8 +27,7 @@ final class Sampler implements AutoCloseable {
                     // The time of the question, because this thread may pause before the next line.
                     lastTrue = now;
                 }
-                // Leaves the processor to those who are being watched.
-                LockSupport.parkNanos(20_000);
+                RealTime.sleep(Duration.ofNanos(20_000), "leaves the processor to the observed threads");
             }
         });
         thread.start();

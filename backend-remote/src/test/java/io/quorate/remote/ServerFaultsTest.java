@@ -3,7 +3,6 @@ package io.quorate.remote;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
@@ -11,6 +10,7 @@ import io.quorate.remote.ServerProcesses.Fault;
 import io.quorate.spi.Backend;
 import io.quorate.support.CertificateAuthority;
 import io.quorate.support.Full;
+import io.quorate.support.RealTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -193,7 +193,7 @@ final class ServerFaultsTest {
     }
 
     private static void waitFor(Duration time) {
-        await().pollDelay(time).atMost(time.multipliedBy(2)).until(() -> true);
+        RealTime.sleep(time, "the timeouts of the servers run in real time");
     }
 
     /** Opens holders and their rivals, which all connect to the server that admits them. */

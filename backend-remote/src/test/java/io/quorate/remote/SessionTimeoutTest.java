@@ -16,6 +16,7 @@ import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticker;
 import io.quorate.support.Gate;
+import io.quorate.support.RealTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -104,8 +105,7 @@ final class SessionTimeoutTest {
             proxy.cut();
             await().until(() -> session.state() == SessionState.SUSPENDED);
             skipped.set(six.timeout().toNanos());
-            // The session asks once in each sixth of its timeout.
-            await().pollDelay(Duration.ofMillis(1_500)).until(() -> true);
+            RealTime.sleep(Duration.ofMillis(1_500), "the session asks once in each sixth of its timeout");
             proxy.restore();
 
             session.get(Key.of("/absent"), Read.LATEST).get();

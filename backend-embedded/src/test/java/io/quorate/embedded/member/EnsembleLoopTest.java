@@ -3,6 +3,7 @@ package io.quorate.embedded.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.support.RealTime;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -90,7 +91,8 @@ final class EnsembleLoopTest {
 
     /** Asserts that the thread was not woken: had it been, it would come within the moment that is waited here. */
     private void awaitNoLookSince(int looks) {
-        await().during(Duration.ofMillis(20)).until(() -> work.looksOfThread.get() == looks);
+        RealTime.assertStaysTrue(
+                Duration.ofMillis(20), "the thread is not woken", () -> work.looksOfThread.get() == looks);
     }
 
     @AfterEach

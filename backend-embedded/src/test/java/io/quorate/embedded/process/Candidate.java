@@ -3,8 +3,8 @@ package io.quorate.embedded.process;
 import io.quorate.Quorate;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
+import io.quorate.support.RealTime;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,7 @@ final class Candidate {
         HeldTime held = new HeldTime();
         while (held.look(leadership)) {
             output.accept("! led " + leadership.term() + " " + held);
-            LockSupport.parkNanos(LOOK_NANOS);
+            RealTime.sleep(Duration.ofNanos(LOOK_NANOS), "paces the samples");
         }
     }
 }

@@ -3,8 +3,10 @@ package io.quorate.embedded.process;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Doubt;
 import io.quorate.embedded.ClusterRecovery;
+import io.quorate.support.RealTime;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -147,7 +149,10 @@ final class FaultInjection {
     }
 
     static void pause(long millis) throws InterruptedException {
-        TimeUnit.MILLISECONDS.sleep(millis);
+        RealTime.sleep(Duration.ofMillis(millis), "paces the faults and the load of real processes");
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
     }
 
     private int any() {

@@ -1,8 +1,8 @@
 package io.quorate.embedded.process;
 
 import io.quorate.lease.Lease;
+import io.quorate.support.RealTime;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Measures for how long a lease was certainly held.
@@ -32,7 +32,7 @@ final class HeldTime {
     void lookFor(Lease lease, Duration time) {
         long end = System.nanoTime() + time.toNanos();
         while (look(lease) && System.nanoTime() - end < 0) {
-            LockSupport.parkNanos(PAUSE_NANOS);
+            RealTime.sleep(Duration.ofNanos(PAUSE_NANOS), "paces the samples");
         }
     }
 

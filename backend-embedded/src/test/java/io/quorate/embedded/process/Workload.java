@@ -125,7 +125,7 @@ final class Workload {
     private void run(int at, boolean recipes, Random random) throws InterruptedException {
         while (!over) {
             Optional<RunningMember> member = ensemble.member(at);
-            TimeUnit.MILLISECONDS.sleep(member.isEmpty() ? 20 : random.nextInt(MAX_PAUSE_MILLIS));
+            FaultInjection.pause(member.isEmpty() ? 20 : random.nextInt(MAX_PAUSE_MILLIS));
             if (member.isPresent() && recipes) {
                 useRecipe(member.get(), random);
             } else if (member.isPresent()) {
@@ -137,7 +137,7 @@ final class Workload {
     private void runZooKeeperClient(Random random) throws InterruptedException {
         try (PortClient client = new PortClient(ensemble.zooKeeperAddresses())) {
             while (!over) {
-                TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_PAUSE_MILLIS));
+                FaultInjection.pause(random.nextInt(MAX_PAUSE_MILLIS));
                 UsedKey key = keyFor(random);
                 VersionedStore.Input input = switch (random.nextInt(5)) {
                     case 0, 1 -> new VersionedStore.Get(key.name);

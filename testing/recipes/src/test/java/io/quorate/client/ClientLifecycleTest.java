@@ -15,12 +15,12 @@ import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.testing.ModelFixture;
+import io.quorate.support.RealTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -63,7 +63,7 @@ final class ClientLifecycleTest {
         Thread closer = Thread.currentThread();
         client.context().taskExecutor().execute(() -> {
             while (!steps.contains("returned") && closer.getState() != Thread.State.TIMED_WAITING) {
-                LockSupport.parkNanos(100_000);
+                RealTime.sleep(Duration.ofNanos(100_000), "polls the closing thread");
             }
             steps.add("task ended");
         });

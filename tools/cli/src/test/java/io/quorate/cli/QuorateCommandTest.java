@@ -19,6 +19,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOwner;
 import io.quorate.support.Gate;
+import io.quorate.support.RealTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -228,8 +229,7 @@ final class QuorateCommandTest {
     @Test
     void skippedDueTimesDoNotHideAFailedRun() throws Exception {
         client.startJob("slow", Schedule.every(Duration.ofSeconds(1)), run -> {
-            await().atMost(WAIT_LIMIT)
-                    .until(() -> Instant.now().isAfter(run.dueAt().plusSeconds(1)));
+            RealTime.sleep(Duration.ofMillis(1_100), "the run outlasts the next due time");
             throw new IllegalStateException("timeout");
         });
         try (Watcher<JobSnapshot> job = client.watchJob("slow")) {

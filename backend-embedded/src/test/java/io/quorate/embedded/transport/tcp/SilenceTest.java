@@ -9,6 +9,7 @@ import io.quorate.embedded.transport.PeerMessage;
 import io.quorate.embedded.transport.Transport;
 import io.quorate.embedded.transport.wire.PeerMessages;
 import io.quorate.support.Gate;
+import io.quorate.support.RealTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -63,9 +64,10 @@ class SilenceTest {
     void idleConnectionStaysOpen() throws IOException {
         Duration silence = Duration.ofSeconds(2);
         try (TcpPair pair = new TcpPair(silence)) {
-            await().during(silence.plusSeconds(2))
-                    .atMost(TcpNode.LIMIT)
-                    .until(() -> pair.one.take().isEmpty() && pair.two.take().isEmpty());
+            RealTime.assertStaysTrue(
+                    silence.plusSeconds(2),
+                    "the connection stays open",
+                    () -> pair.one.take().isEmpty() && pair.two.take().isEmpty());
         }
     }
 
@@ -76,7 +78,7 @@ class SilenceTest {
                 TcpNode two = new TcpNode(2, 1, members, ENDLESS)) {
             assertThat(two.awaitConnected()).isPositive();
             assertThat(one.awaitConnected()).isPositive();
-            await().during(CHECKS).atMost(TcpNode.LIMIT).until(() -> {
+            RealTime.assertStaysTrue(CHECKS, "the connection stays open", () -> {
                 skipped.addAndGet(Duration.ofMinutes(2).toNanos());
                 return one.take().isEmpty();
             });
@@ -92,9 +94,10 @@ class SilenceTest {
                 TcpNode two = new TcpNode(2, 1, members, ENDLESS)) {
             assertThat(one.awaitConnected()).isPositive();
             two.transport.send(two.awaitConnected(), backlog);
-            await().during(CHECKS.multipliedBy(2))
-                    .atMost(TcpNode.LIMIT)
-                    .until(() -> two.take().isEmpty());
+            RealTime.assertStaysTrue(
+                    CHECKS.multipliedBy(2),
+                    "the connection stays open",
+                    () -> two.take().isEmpty());
         }
     }
 

@@ -13,6 +13,7 @@ import io.quorate.embedded.transport.wire.Handshake;
 import io.quorate.embedded.transport.wire.PeerMessages;
 import io.quorate.embedded.zab.Message;
 import io.quorate.support.Gate;
+import io.quorate.support.RealTime;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -104,9 +105,10 @@ class TcpTransportTest {
             }
             pair.two.transport.close(pair.back);
             // The other end reads nothing, so most of the messages cannot be sent.
-            await().during(Duration.ofMillis(500))
-                    .atMost(TcpNode.LIMIT)
-                    .until(() -> pair.two.take().isEmpty());
+            RealTime.assertStaysTrue(
+                    Duration.ofMillis(500),
+                    "the connection is still closing",
+                    () -> pair.two.take().isEmpty());
             for (int i = 0; i < 60; i++) {
                 assertThat(pair.one.awaitNext(Transport.Arrival.class)).isInstanceOf(Transport.Arrival.Received.class);
             }
@@ -145,7 +147,8 @@ class TcpTransportTest {
             Transport next = pair.two.network.endpoint(2);
             next.open(() -> {});
             try {
-                await().during(Duration.ofMillis(500)).atMost(TcpNode.LIMIT).until(() -> next.poll() == null);
+                RealTime.assertStaysTrue(
+                        Duration.ofMillis(500), "the next endpoint receives nothing", () -> next.poll() == null);
                 for (int i = 0; i < 60; i++) {
                     assertThat(pair.one.awaitNext(Transport.Arrival.class))
                             .isInstanceOf(Transport.Arrival.Received.class);

@@ -2,7 +2,8 @@
  * Tests for authors of backends: the contract that every backend must meet, the fixture that connects a backend to it,
  * and a model backend in virtual time, which is the contract as a program.
  *
- * <p>Everything here runs in one thread unless a fixture brings real ones. Nothing sleeps.
+ * <p>Everything here runs in one thread unless a fixture brings real ones. Only fixtures in real time and the TCP proxy
+ * sleep.
  */
 @ForAuthors
 @NullMarked

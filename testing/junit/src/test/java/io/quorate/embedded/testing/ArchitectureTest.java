@@ -7,6 +7,15 @@ import java.util.Set;
 final class ArchitectureTest extends ArchitectureContract implements PublicTextContract {
 
     @Override
+    protected Set<String> sleepers() {
+        return Set.of(
+                // These poll the real threads of the application under test.
+                "io.quorate.embedded.testing.Consequences",
+                "io.quorate.embedded.testing.SweepRun",
+                "io.quorate.embedded.testing.TestEnsemble");
+    }
+
+    @Override
     protected Set<String> allowedPackages() {
         return Set.of(
                 "io.quorate",

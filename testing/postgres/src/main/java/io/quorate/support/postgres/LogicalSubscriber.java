@@ -1,7 +1,8 @@
 package io.quorate.support.postgres;
 
+import io.quorate.support.RealTime;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** A second server that subscribes to a publication. It needs the {@link ClientPrograms}. */
 public final class LogicalSubscriber implements AutoCloseable {
@@ -51,7 +52,7 @@ public final class LogicalSubscriber implements AutoCloseable {
             if (System.nanoTime() - beganNanos > TimeUnit.MINUTES.toNanos(1)) {
                 throw new IllegalStateException("the logical replication has stopped: " + condition);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+            RealTime.sleep(Duration.ofMillis(50), "polls the server");
         }
     }
 

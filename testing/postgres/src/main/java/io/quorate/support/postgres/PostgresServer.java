@@ -3,6 +3,7 @@ package io.quorate.support.postgres;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.support.FreePorts;
+import io.quorate.support.RealTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,8 +14,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +124,7 @@ public final class PostgresServer implements AutoCloseable {
         standby.restart();
         while (queryAsAdministrator("select count(*) from pg_stat_replication where state = 'streaming'")
                 .equals("0")) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+            RealTime.sleep(Duration.ofMillis(20), "polls the server");
         }
         return standby;
     }
@@ -135,7 +134,7 @@ public final class PostgresServer implements AutoCloseable {
         administer("alter system set " + name + " = '" + value + "'");
         administer("select pg_reload_conf()");
         while (!queryAsAdministrator("show " + name).equals(value)) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+            RealTime.sleep(Duration.ofMillis(10), "polls the server");
         }
     }
 
@@ -144,7 +143,7 @@ public final class PostgresServer implements AutoCloseable {
         String position = primary.queryAsAdministrator("select pg_current_wal_flush_lsn()");
         while (!queryAsAdministrator("select pg_last_wal_replay_lsn() >= '" + position + "'")
                 .equals("t")) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+            RealTime.sleep(Duration.ofMillis(10), "polls the server");
         }
     }
 
@@ -153,7 +152,7 @@ public final class PostgresServer implements AutoCloseable {
         set("primary_conninfo", "");
         while (!queryAsAdministrator("select count(*) from pg_stat_wal_receiver")
                 .equals("0")) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+            RealTime.sleep(Duration.ofMillis(10), "polls the server");
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.support.postgres;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.support.RealTime;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,12 +13,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -200,7 +201,7 @@ final class Programs {
                     throw new IllegalStateException(
                             "the server did not start: " + run(List.of("tail", log.toString())), e);
                 }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+                RealTime.sleep(Duration.ofMillis(20), "polls the server");
             }
         }
     }

@@ -17,6 +17,7 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.OneThread;
+import io.quorate.support.RealTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -435,13 +435,11 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         assumeRealTime();
         fixture().require(FaultKind.EXPIRE);
         Quorate client = open("a");
-        CountDownLatch never = new CountDownLatch(1);
         LeaderElection election = client.startElection(NAME, leadership -> {
             log.add("begins interrupted: " + Thread.currentThread().isInterrupted());
             while (!leadership.shouldStop()) {
-                try {
-                    never.await(5, TimeUnit.MILLISECONDS);
-                } catch (InterruptedException e) {
+                RealTime.sleep(Duration.ofMillis(5), "polls the signal to stop");
+                if (Thread.interrupted()) {
                     log.add("ignores an interrupt");
                 }
             }

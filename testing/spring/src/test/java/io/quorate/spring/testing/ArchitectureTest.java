@@ -7,6 +7,13 @@ import java.util.Set;
 final class ArchitectureTest extends ArchitectureContract implements PublicTextContract {
 
     @Override
+    protected Set<String> sleepers() {
+        return Set.of(
+                // It polls the real threads of the application under test.
+                "io.quorate.spring.testing.InitialState");
+    }
+
+    @Override
     protected Set<String> allowedPackages() {
         return Set.of(
                 "io.github.resilience4j.circuitbreaker",

@@ -46,6 +46,11 @@ public abstract class ArchitectureContract {
         return Set.of();
     }
 
+    /** Returns the names of the classes that may park a thread for some real time. This permits no clock. */
+    protected Set<String> sleepers() {
+        return Set.of();
+    }
+
     /** Returns the names of the classes that may read the system properties of a product that they replace. */
     protected Set<String> propertyReaders() {
         return Set.of();
@@ -79,6 +84,7 @@ public abstract class ArchitectureContract {
     @Test
     void exceptionsToTheRulesNameClassesThatExist() {
         Set<String> unknown = new TreeSet<>(clockReaders());
+        unknown.addAll(sleepers());
         unknown.addAll(propertyReaders());
         unknown.addAll(threadOwners());
         unknown.addAll(randomSources());
@@ -101,6 +107,11 @@ public abstract class ArchitectureContract {
     @Test
     void timeIsInjected() {
         check(ArchitectureRules.clocksAreInjected(clockReaders()));
+    }
+
+    @Test
+    void sleepsAreDeclared() {
+        check(ArchitectureRules.timedParksAreDeclared(sleepers()));
     }
 
     @Test

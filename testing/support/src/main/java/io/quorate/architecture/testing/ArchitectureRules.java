@@ -65,6 +65,9 @@ public final class ArchitectureRules {
             "java.util.concurrent.CompletableFuture.completeOnTimeout",
             "java.util.concurrent.CompletableFuture.delayedExecutor");
 
+    private static final Set<String> TIMED_PARKS = Set.of(
+            "java.util.concurrent.locks.LockSupport.parkNanos", "java.util.concurrent.locks.LockSupport.parkUntil");
+
     private static final Set<String> PROPERTY_METHODS = Set.of(
             "java.lang.System.getProperty",
             "java.lang.System.getProperties",
@@ -175,6 +178,16 @@ public final class ArchitectureRules {
                 .should()
                 .accessTargetWhere(targetIsOneOf(CLOCK_METHODS).or(asksForTheDate()))
                 .because("a test decides what time it is: take a Ticker and an EventLoop, as a Session hands them out");
+    }
+
+    /** Returns the rule that only the named classes park a thread for some real time. */
+    public static ArchRule timedParksAreDeclared(Collection<String> sleepers) {
+        return noClasses()
+                .that(not(isOneOf(sleepers)))
+                .should()
+                .accessTargetWhere(targetIsOneOf(TIMED_PARKS))
+                .because("a timed park is a sleep that no test can skip: schedule a task on an EventLoop,"
+                        + " or name the class in sleepers() and say why real time must pass");
     }
 
     /** Returns the rule that only the named classes start threads or create executors. */
