@@ -17,6 +17,7 @@ record Outage(String description, int instances, Duration pause, int seconds, Se
     static final List<Outage> ALL = List.of(
             new Outage("is down for 10 minutes", 20, BUSY, 600, Outage::down),
             new Outage("is down for 10 minutes", 3, BUSY, 600, Outage::down),
+            new Outage("is down for 10 minutes", 20, Duration.ofSeconds(7), 600, Outage::down),
             new Outage("is down for 10 minutes", 20, Duration.ofSeconds(30), 600, Outage::down),
             new Outage(
                     "hangs for 10 minutes; calls time out after 10 s", 20, BUSY, 600, (i, time, r) -> Answer.TIMEOUT),
@@ -32,7 +33,13 @@ record Outage(String description, int instances, Duration pause, int seconds, Se
                     20,
                     BUSY,
                     600,
-                    (i, time, r) -> Answer.of(i < 10 || time < 180)));
+                    (i, time, r) -> Answer.of(i < 10 || time < 180)),
+            new Outage(
+                    "is down for 3 minutes, and all but one stay cut off",
+                    20,
+                    BUSY,
+                    600,
+                    (i, time, r) -> Answer.of(i > 0 || time < 180)));
 
     /** Answers a call that begins some seconds after the start of the outage. */
     interface Service {

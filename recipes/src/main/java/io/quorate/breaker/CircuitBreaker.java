@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  * opens it again. An instance whose calls succeed stays closed, unless an operator overrides it.
  *
  * <p><b>Sharing adds two things.</b> After its first trial has failed, an instance takes turns with the others that
- * have the same outage. As soon as one succeeds, all try again. And if the calls of an instance are further apart than
- * its wait, one failure can open it: it then adds the calls of the others, if most have been failing for a whole wait.
+ * have the same outage. As soon as one succeeds, all try again. Each permits its own trial after at most three of its
+ * waits. And if the calls of an instance are further apart than its wait, one failure can open it: it then adds the
+ * calls of the others, if most have been failing for a whole wait.
  *
  * <p><b>A call never waits for the backend.</b> It reads the state and counts its outcome in memory. Each instance
  * publishes its sums once a second if they have changed, and a new state at once. Without the backend, or after its
@@ -160,7 +161,11 @@ public interface CircuitBreaker {
     @Incubating
     View view();
 
-    /** Returns the state that decides about the calls of this instance. Costs no backend operation. */
+    /**
+     * Returns the state that a call of this instance would find now. That is {@link State#HALF_OPEN} as soon as a call
+     * may begin a trial. Asking begins no trial, so listeners and other instances see that state only after the call.
+     * Costs no backend operation.
+     */
     State state();
 
     /**
@@ -185,8 +190,8 @@ public interface CircuitBreaker {
     /**
      * Makes an asynchronous call, unless the breaker rejects it. The returned future completes on the thread that
      * completes the call. It also fails if the breaker rejects the call or the supplier throws. If you cancel it or end
-     * it with {@code orTimeout} or {@code completeOnTimeout}, the breaker cancels the call's own future. A timeout
-     * counts as a failure. A cancellation counts only with {@link CircuitBreakerOptions.Builder#recordCancellations}.
+     * it with {@code orTimeout} or {@code completeOnTimeout}, the breaker cancels the call's own future. By default,
+     * each of these counts as a failure.
      */
     <T extends @Nullable Object> CompletableFuture<T> executeAsync(Supplier<? extends CompletionStage<T>> call);
 
@@ -274,7 +279,7 @@ public interface CircuitBreaker {
      * A circuit breaker at one moment, as one instance sees it.
      *
      * @param name the name of the breaker
-     * @param state the state that decides about calls
+     * @param state the state that a call would find, see {@link CircuitBreaker#state()}
      * @param isShared whether this instance sees the reports of the others and the override now
      * @param override the override that holds, if there is one
      * @param window the calls of this instance within the sliding window, or those that opened the breaker

@@ -139,11 +139,6 @@ public final class CircuitBreakerOptions {
         return values.probeTimeout;
     }
 
-    /** Returns the value of {@link Builder#recordCancellations}. */
-    public boolean recordCancellations() {
-        return values.recordCancellations;
-    }
-
     /** Returns the value of {@link Builder#recordException}. */
     public Predicate<? super Throwable> recordException() {
         return values.recordException;
@@ -245,7 +240,6 @@ public final class CircuitBreakerOptions {
         byName.put("waitDurationInOpenState", values.waits);
         byName.put("permittedNumberOfCallsInHalfOpenState", permittedNumberOfCallsInHalfOpenState());
         byName.put("probeTimeout", probeTimeout());
-        byName.put("recordCancellations", recordCancellations());
         return byName;
     }
 
@@ -273,7 +267,6 @@ public final class CircuitBreakerOptions {
         private List<Duration> waits = List.of(Duration.ofSeconds(5));
         private int permittedNumberOfCallsInHalfOpenState = 10;
         private Duration probeTimeout = Duration.ofSeconds(3);
-        private boolean recordCancellations;
         private Predicate<? super Throwable> recordException = failure -> true;
         private Predicate<? super Throwable> ignoreException = failure -> false;
         private Predicate<Object> recordResult = result -> false;
@@ -295,7 +288,6 @@ public final class CircuitBreakerOptions {
             this.waits = from.waits;
             this.permittedNumberOfCallsInHalfOpenState = from.permittedNumberOfCallsInHalfOpenState;
             this.probeTimeout = from.probeTimeout;
-            this.recordCancellations = from.recordCancellations;
             this.recordException = from.recordException;
             this.ignoreException = from.ignoreException;
             this.recordResult = from.recordResult;
@@ -403,23 +395,16 @@ public final class CircuitBreakerOptions {
             return this;
         }
 
-        /**
-         * Sets whether a call counts if its thread is interrupted or its future is cancelled. By default it does not,
-         * because a caller that gives up says nothing about the service. Switch it on if that is how your timeouts
-         * work.
-         */
-        public Builder recordCancellations(boolean value) {
-            this.recordCancellations = value;
-            return this;
-        }
-
         /** Sets which exceptions count as failures; the others count as successes. By default all do. */
         public Builder recordException(Predicate<? super Throwable> value) {
             this.recordException = requireNonNull(value, "recordException");
             return this;
         }
 
-        /** Sets which exceptions do not count at all; this predicate is asked first. By default there are none. */
+        /**
+         * Sets which exceptions do not count at all; this predicate is asked first. By default there are none. Even an
+         * interrupt or a cancellation counts, because many timeouts end a call in that way.
+         */
         public Builder ignoreException(Predicate<? super Throwable> value) {
             this.ignoreException = requireNonNull(value, "ignoreException");
             return this;

@@ -22,8 +22,7 @@ record TextOptions(
         Optional<Double> slowCallRateThreshold,
         Optional<Duration> waitDurationInOpenState,
         Optional<Integer> permittedNumberOfCallsInHalfOpenState,
-        Optional<Duration> probeTimeout,
-        Optional<Boolean> recordCancellations) {
+        Optional<Duration> probeTimeout) {
 
     static final ConfigCodec<TextOptions> CODEC = ConfigCodec.ofRecord(TextOptions.class);
 
@@ -54,6 +53,5 @@ record TextOptions(
         waitDurationInOpenState.ifPresent(builder::waitDurationInOpenState);
         permittedNumberOfCallsInHalfOpenState.ifPresent(builder::permittedNumberOfCallsInHalfOpenState);
         probeTimeout.ifPresent(builder::probeTimeout);
-        recordCancellations.ifPresent(builder::recordCancellations);
     }
 }

@@ -32,8 +32,7 @@ final class CircuitBreakerOptionsTest {
                 Map.entry("permittedNumberOfCallsInHalfOpenState", "5"),
                 Map.entry("probeTimeout", "1h"),
                 Map.entry("slidingWindowType", "TIME_BASED"),
-                Map.entry("slidingWindowSize", "30"),
-                Map.entry("recordCancellations", " true ")));
+                Map.entry("slidingWindowSize", "30")));
 
         assertThat(config)
                 .isEqualTo(DEFAULTS.toBuilder()
@@ -48,7 +47,6 @@ final class CircuitBreakerOptionsTest {
                         .consecutiveFailureThreshold(4)
                         .slidingWindowType(CircuitBreakerOptions.SlidingWindowType.TIME_BASED)
                         .slidingWindowSize(30)
-                        .recordCancellations(true)
                         .build());
     }
 
@@ -74,7 +72,7 @@ final class CircuitBreakerOptionsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> options(Map.of("failureRate", "0.3")))
                 .withMessageStartingWith("failureRate: unknown key; there are enabled, failureRateThreshold,")
-                .withMessageEndingWith("probeTimeout, recordCancellations");
+                .withMessageEndingWith("probeTimeout");
     }
 
     @Test
@@ -140,8 +138,7 @@ final class CircuitBreakerOptionsTest {
                         Map.entry("slowCallRateThreshold", "100"),
                         Map.entry("waitDurationInOpenState", "1 ms"),
                         Map.entry("permittedNumberOfCallsInHalfOpenState", "1"),
-                        Map.entry("probeTimeout", "1 ms"),
-                        Map.entry("recordCancellations", "true"))
+                        Map.entry("probeTimeout", "1 ms"))
                 .forEach((name, value) -> {
                     CircuitBreakerOptions options = options(Map.of(name, value));
 

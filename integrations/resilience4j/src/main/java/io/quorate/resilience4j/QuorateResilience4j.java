@@ -9,8 +9,8 @@ import io.quorate.recipe.RecipeHost;
 
 /**
  * Connects Resilience4j's circuit breakers to those of the same name in other instances. Each breaker still opens and
- * closes by its own calls and settings. Open breakers take turns with their trials, and all obey an operator's
- * override.
+ * closes by its own calls and settings. Open breakers take turns with their trials, but each permits its own after at
+ * most three of its waits. All obey an operator's override.
  */
 @Incubating
 public final class QuorateResilience4j {

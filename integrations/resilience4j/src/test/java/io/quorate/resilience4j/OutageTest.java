@@ -95,12 +95,12 @@ final class OutageTest {
     }
 
     @Test
-    void deadServiceGetsHalfTheCallsAndAllRecover() {
+    void deadServiceGetsFewerCallsAndAllRecover() {
         // Half a minute of health, ten minutes of outage, and then a little more than one wait.
         Result result =
                 run(new Situation("outage", 20, 200, any -> custom(), (any, call) -> call < 150 || call >= 3150), 700);
 
-        assertThat(result.shared().badPassed).isLessThanOrEqualTo(result.control().badPassed / 2);
+        assertThat(result.shared().badPassed).isLessThanOrEqualTo(result.control().badPassed * 60 / 100);
         assertThat(result.breakers()).extracting(CircuitBreaker::getState).containsOnly(State.CLOSED);
     }
 

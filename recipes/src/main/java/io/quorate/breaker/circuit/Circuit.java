@@ -171,6 +171,15 @@ public final class Circuit {
         lock.run(() -> advance(clock.getAsLong()));
     }
 
+    /** Like {@link #advance()}, but takes the lock only if the time can have changed the state. */
+    public void advanceIfDue() {
+        Phase seen = phase;
+        if (seen instanceof HalfOpen
+                || (seen instanceof Closed closed && closed.window().isBehind(clock.getAsLong()))) {
+            advance();
+        }
+    }
+
     private void advance(long now) {
         if (phase instanceof Closed closed) {
             closed.window().advance(now, options.slowCallDurationThreshold().toNanos());
@@ -271,6 +280,11 @@ public final class Circuit {
     /** Returns the nanoseconds until an open circuit permits a trial; 0 in another state. */
     public long waitLeft() {
         return phase instanceof Open open ? waitLeft(open, clock.getAsLong()) : 0;
+    }
+
+    /** Returns whether the circuit is open and its wait is over. */
+    public boolean isTrialDue() {
+        return phase instanceof Open open && waitLeft(open, clock.getAsLong()) == 0;
     }
 
     private long waitLeft(Open open, long now) {

@@ -126,7 +126,7 @@ public final class GuardedBackendOptions {
             CircuitBreakerOptions next = builder.build();
             if (!fixedSettings(next).equals(fixedSettings(circuit))) {
                 throw new IllegalArgumentException("a guard does not support enabled, probeTimeout,"
-                        + " permittedNumberOfCallsInHalfOpenState, recordCancellations or a predicate;"
+                        + " permittedNumberOfCallsInHalfOpenState or a predicate;"
                         + " change only the window, the thresholds and the waits");
             }
             Duration slow = next.slowCallDurationThreshold();
@@ -140,7 +140,6 @@ public final class GuardedBackendOptions {
                     options.enabled(),
                     options.probeTimeout(),
                     options.permittedNumberOfCallsInHalfOpenState(),
-                    options.recordCancellations(),
                     options.recordException(),
                     options.ignoreException(),
                     options.recordResult());

@@ -4,11 +4,6 @@ import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.breaker.circuit.Circuit.Outcome;
 import io.quorate.internal.EscapingLogger;
-import io.quorate.recipe.Failures;
-import java.nio.channels.ClosedByInterruptException;
-import java.util.Objects;
-import java.util.concurrent.CancellationException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -17,14 +12,12 @@ final class Outcomes {
 
     private static final Logger log = EscapingLogger.of(CircuitBreaker.class);
 
-    private static final int MAX_CAUSES = 10;
-
     private Outcomes() {}
 
     static Outcome ofFailure(Throwable failure, CircuitBreaker breaker) {
         CircuitBreakerOptions options = breaker.options();
         try {
-            if (options.ignoreException().test(failure) || (!options.recordCancellations() && isGivenUp(failure))) {
+            if (options.ignoreException().test(failure)) {
                 return Outcome.IGNORED;
             }
             return options.recordException().test(failure) ? Outcome.FAILURE : Outcome.SUCCESS;
@@ -40,19 +33,6 @@ final class Outcomes {
         } catch (Throwable e) {
             return thrown(e, breaker);
         }
-    }
-
-    /**
-     * Clients wrap an interrupt in exceptions of their own, and a socket of a virtual thread leaves only the thread's
-     * status. A wrapped cancellation does count, because some clients implement their timeout in that way.
-     */
-    private static boolean isGivenUp(Throwable failure) {
-        return Thread.currentThread().isInterrupted()
-                || Failures.cause(failure) instanceof CancellationException
-                || Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                        .limit(MAX_CAUSES)
-                        .anyMatch(cause ->
-                                cause instanceof InterruptedException || cause instanceof ClosedByInterruptException);
     }
 
     private static Outcome thrown(Throwable failure, CircuitBreaker breaker) {

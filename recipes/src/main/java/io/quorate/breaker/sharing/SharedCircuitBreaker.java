@@ -320,10 +320,13 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
     @Override
     public State state() {
         followOverride();
-        if (circuit.state() == State.HALF_OPEN) {
-            circuit.advance();
-        }
-        return shownState();
+        circuit.advanceIfDue();
+        return stateForNextCall();
+    }
+
+    /** Begins no trial, because a health check would then take the turn of an instance that has calls. */
+    private State stateForNextCall() {
+        return circuit.isTrialDue() && sharing.trialDelay().isZero() ? State.HALF_OPEN : shownState();
     }
 
     @Override
@@ -333,7 +336,7 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
         boolean isConnected = watch.isCurrent();
         return lock.call(() -> new View(
                 name,
-                shownState(),
+                stateForNextCall(),
                 isConnected,
                 override,
                 circuit.counts(),

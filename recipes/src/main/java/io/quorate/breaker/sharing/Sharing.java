@@ -39,6 +39,9 @@ public final class Sharing implements AutoCloseable {
 
     private static final long TICK_NANOS = BreakerWatch.TICK.toNanos();
 
+    /** The longest open state, in own waits. The service may have recovered for this instance alone. */
+    private static final int MAX_WAITS = 3;
+
     /** The breaker of this instance. Its methods run on any thread, also on the event loop, and must not block. */
     public interface Breaker {
 
@@ -85,6 +88,7 @@ public final class Sharing implements AutoCloseable {
     private long lastCallNanos;
     private long lastOutcomeNanos;
     private long lastSuccessNanos;
+    private long openedNanos;
 
     /** How many recoveries of failing instances this client had seen when the breaker last opened. */
     private long recoveriesAtOpening;
@@ -164,6 +168,7 @@ public final class Sharing implements AutoCloseable {
                 turns = null;
                 streak = 0;
             } else if (next == State.OPEN) {
+                openedNanos = watch.nanos();
                 recoveriesAtOpening = entries.recoveries();
                 // Calls that hang open a breaker without an outcome.
                 streak = Math.max(streak, 1);
@@ -203,7 +208,8 @@ public final class Sharing implements AutoCloseable {
 
     /**
      * Returns how long an open breaker should leave the trial to other instances; zero if its own wait decides. The
-     * result can grow and shrink, so ask again after each {@link Breaker#refresh()}.
+     * result can grow and shrink, so ask again after each {@link Breaker#refresh()}. The delay ends at most three waits
+     * after the breaker opened.
      */
     public Duration trialDelay() {
         return Duration.ofNanos(Math.max(0, advice.trialNanos() - watch.nanos()));
@@ -327,7 +333,9 @@ public final class Sharing implements AutoCloseable {
                 || entries.recoveries() != recoveriesAtOpening) {
             return now;
         }
-        return turns.notBefore(own, open, breaker.waitInOpenState().toNanos(), lastCallNanos, now);
+        long waitNanos = breaker.waitInOpenState().toNanos();
+        long turnNanos = turns.notBefore(own, open, waitNanos, lastCallNanos, now);
+        return openedNanos + Math.min(turnNanos - openedNanos, MAX_WAITS * waitNanos);
     }
 
     /**

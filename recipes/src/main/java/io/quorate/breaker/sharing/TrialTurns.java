@@ -19,7 +19,7 @@ import java.util.Set;
  * <p>The trial of another failing instance counts like an own one, so the wait begins again. Only the instances that
  * were there at the own trial can cause that, and each only once, so none waits forever. After the wait, the instance
  * whose last trial is the oldest goes first. No instance holds a permit: if the first one has no calls or has crashed,
- * the next one follows a moment later.
+ * the next one follows a moment later. {@link Sharing} limits the whole delay.
  *
  * <p>Not thread-safe.
  */

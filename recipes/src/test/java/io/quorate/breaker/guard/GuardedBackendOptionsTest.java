@@ -27,7 +27,6 @@ final class GuardedBackendOptionsTest {
                 ofCircuit("enabled", circuit -> circuit.enabled(false)),
                 ofCircuit("probeTimeout", circuit -> circuit.probeTimeout(SECOND)),
                 ofCircuit("permittedNumberOfCalls", circuit -> circuit.permittedNumberOfCallsInHalfOpenState(2)),
-                ofCircuit("recordCancellations", circuit -> circuit.recordCancellations(true)),
                 ofCircuit("predicate", circuit -> circuit.recordException(failure -> false)),
                 ofCircuit("predicate", circuit -> circuit.ignoreException(failure -> true)),
                 ofCircuit("predicate", circuit -> circuit.recordResult(result -> true)));

@@ -481,10 +481,8 @@ final class UserCodeTable {
 
     private static CircuitBreaker breaker(FaultyUser user, CircuitBreakerOptions.Builder options) {
         CircuitBreaker breaker = user.client.circuitBreaker(NAME);
-        breaker.reconfigure(options.consecutiveFailureThreshold(1)
-                .minimumNumberOfCalls(1)
-                .recordCancellations(true)
-                .build());
+        breaker.reconfigure(
+                options.consecutiveFailureThreshold(1).minimumNumberOfCalls(1).build());
         user.pass(1);
         return breaker;
     }

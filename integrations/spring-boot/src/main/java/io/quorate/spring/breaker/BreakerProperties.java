@@ -80,7 +80,6 @@ record BreakerProperties(
      * @param waitDurationInOpenState Time before each trial. 5 seconds by default.
      * @param permittedNumberOfCallsInHalfOpenState Most calls in one trial. 10 by default.
      * @param probeTimeout Time for which the breaker waits for a trial call. 3 seconds by default.
-     * @param recordCancellations Whether interrupted and cancelled calls count. By default they do not.
      * @param recordExceptions Exceptions that count as failures, with their subclasses. By default all do.
      * @param ignoreExceptions Exceptions that do not count at all.
      */
@@ -96,7 +95,6 @@ record BreakerProperties(
             @Nullable Duration waitDurationInOpenState,
             @Nullable Integer permittedNumberOfCallsInHalfOpenState,
             @Nullable Duration probeTimeout,
-            @Nullable Boolean recordCancellations,
             @DefaultValue List<Class<?>> recordExceptions,
             @DefaultValue List<Class<?>> ignoreExceptions) {
 
@@ -113,7 +111,6 @@ record BreakerProperties(
             Optional.ofNullable(permittedNumberOfCallsInHalfOpenState)
                     .ifPresent(builder::permittedNumberOfCallsInHalfOpenState);
             Optional.ofNullable(probeTimeout).ifPresent(builder::probeTimeout);
-            Optional.ofNullable(recordCancellations).ifPresent(builder::recordCancellations);
 
             if (!recordExceptions.isEmpty()) {
                 builder.recordException(anyOf(recordExceptions));

@@ -63,9 +63,7 @@ final class BreakersTest {
                 "probe-timeout",
                 "4s",
                 "sliding-window-size",
-                "6",
-                "record-cancellations",
-                "true"));
+                "6"));
         values.put("enabled", "false");
         values.put("sliding-window-type", "TIME_BASED");
         with(values.entrySet().stream().map(value -> "instances.bank." + value).toArray(String[]::new))

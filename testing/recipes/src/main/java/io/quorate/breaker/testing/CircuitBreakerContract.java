@@ -10,6 +10,7 @@ import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.breaker.CircuitBreaker.State;
 import io.quorate.breaker.CircuitBreakerOpenException;
+import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.FaultKind;
@@ -79,9 +80,14 @@ public abstract class CircuitBreakerContract extends OneBreakerWorld {
                 QUICK.toBuilder().probeTimeout(Duration.ofMillis(300)).build());
         trip(breaker);
         trialOf(breaker);
+        CircuitBreakerOptions quick = breaker.options();
+        // In real time, the test could miss a short open state.
+        breaker.reconfigure(
+                quick.toBuilder().waitDurationInOpenState(Duration.ofHours(1)).build());
 
         eventually(() -> isOpen(breaker), "the trial has failed");
 
+        breaker.reconfigure(quick);
         recover(breaker);
     }
 
@@ -97,8 +103,10 @@ public abstract class CircuitBreakerContract extends OneBreakerWorld {
         eventually(() -> !a.view().isShared(), "it knows that it is alone");
 
         recover(a);
+        a.reconfigure(LASTING);
         trip(a);
         assertThat(isOpen(a)).isTrue();
+        a.reconfigure(QUICK);
         recover(a, b);
 
         fixture().restore(session);

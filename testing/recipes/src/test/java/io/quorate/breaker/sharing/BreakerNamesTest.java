@@ -122,7 +122,7 @@ final class BreakerNamesTest extends BreakerModel {
         CircuitBreaker breaker = CircuitBreaker.of(open("a"), NAME, SENSITIVE);
         call(breaker, 1, false);
         pass(295);
-        assertThat(breaker.state()).isEqualTo(State.OPEN);
+        assertThat(breaker.state()).isEqualTo(State.HALF_OPEN);
         assertThat(reports()).hasSize(1);
 
         pass(10);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A caller that gives up is no failure of the service, but a timeout is. */
+/** A breaker cannot tell a planned cancellation from a timeout, so both count unless the options ignore them. */
 final class CancelledCallsTest extends BreakerModel {
 
     private static final CallCounts ONE_FAILURE = new CallCounts(1, 1, 0);
@@ -96,29 +96,23 @@ final class CancelledCallsTest extends BreakerModel {
 
     @ParameterizedTest
     @MethodSource("cancellations")
-    void cancellationCountsOnlyOnRequest(Consumer<CircuitBreaker> call) {
+    void cancellationCountsOnceAsAFailure(Consumer<CircuitBreaker> call) {
         CircuitBreaker breaker = breaker();
-        call.accept(breaker);
-        breaker.reconfigure(CircuitBreakerOptions.builder()
-                .ignoreException(IllegalArgumentException.class::isInstance)
-                .build());
-        call.accept(breaker);
-        assertThat(breaker.view().window()).isEqualTo(CallCounts.NONE);
 
-        breaker.reconfigure(
-                CircuitBreakerOptions.builder().recordCancellations(true).build());
         call.accept(breaker);
 
         assertThat(breaker.view().window()).isEqualTo(ONE_FAILURE);
     }
 
-    @ParameterizedTest
-    @MethodSource("cancellations")
-    void cancelledTrialLeavesItsPlaceToTheNextCall(Consumer<CircuitBreaker> call) {
+    @Test
+    void ignoredCancellationLeavesTheTrialToTheNextCall() {
         CircuitBreaker breaker = breaker();
+        breaker.reconfigure(CircuitBreakerOptions.builder()
+                .ignoreException(CancellationException.class::isInstance)
+                .build());
         breaker.transitionTo(State.HALF_OPEN);
 
-        call.accept(breaker);
+        endResult(breaker, result -> result.cancel(false));
 
         assertThat(breaker.state()).isEqualTo(State.HALF_OPEN);
         assertThat(breaker.tryAcquirePermission()).isPresent();
@@ -156,6 +150,6 @@ final class CancelledCallsTest extends BreakerModel {
                 assertThat(lines.read()).as("the end of the stream").isEqualTo(-1);
             }
         }
-        assertThat(breaker.view().window()).isEqualTo(CallCounts.NONE);
+        assertThat(breaker.view().window()).isEqualTo(ONE_FAILURE);
     }
 }

@@ -94,8 +94,17 @@ final class SharingTest {
 
     @Gate
     @ParameterizedTest
-    @CsvSource({"250, 1, 150, 10", "250, 0, 150, 10", "4000, 1, 330, 13", "30000, 1, 630, 60", "30000, 0, 630, 60"})
-    void instancesShareTrialsAndLearnOfTheRecovery(int pauseMillis, int spread, int recovery, int closesWithinSeconds) {
+    @CsvSource({
+        "250, 1, 150, 10, 57",
+        "250, 0, 150, 10, 57",
+        "4000, 1, 330, 13, 63",
+        "7000, 1, 330, 14, 40",
+        "7000, 0, 330, 21, 40",
+        // Calls that are more than three waits apart all pass.
+        "30000, 1, 630, 0, 100"
+    })
+    void instancesShareTrialsAndLearnOfTheRecovery(
+            int pauseMillis, int spread, int recovery, int closesWithinSeconds, int percentOfCalls) {
         Function<Boolean, Fleet> outage = isShared -> {
             Fleet fleet = new Fleet(1, isShared, (instance, second, call) -> second >= 30 && second < recovery);
             for (int i = 0; i < 20; i++) {
@@ -105,15 +114,16 @@ final class SharingTest {
         };
         Fleet shared = outage.apply(true);
 
-        assertThat(2 * shared.sum(each -> each.failed))
-                .isLessThan(outage.apply(false).sum(each -> each.failed));
+        assertThat(100 * shared.sum(each -> each.failed))
+                .isLessThanOrEqualTo(percentOfCalls * outage.apply(false).sum(each -> each.failed));
         assertThat(shared.instances).allMatch(each -> each.lastRejection < recovery + closesWithinSeconds);
     }
 
     @Test
     void oneFailureDoesNotOpenBesideInstancesThatFailedForLonger() {
-        Fleet fleet = fleet(true, 20, RARE, (instance, second, call) -> instance > 0 || call % 4 == 0)
-                .runUntil(600);
+        // The pause is longer than one wait, but short enough for an open breaker to reject the next call.
+        Fleet fleet = fleet(true, 20, Duration.ofSeconds(7), (instance, second, call) -> instance > 0 || call % 4 == 0)
+                .runUntil(140);
 
         assertThat(fleet.instances.get(0).rejected).isZero();
     }
