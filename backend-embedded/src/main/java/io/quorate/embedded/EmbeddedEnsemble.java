@@ -413,11 +413,6 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         }
 
         @Override
-        public void releaseDirectory() {
-            host.releaseDirectory();
-        }
-
-        @Override
         public List<Member> members() {
             return host.members();
         }

@@ -578,7 +578,7 @@ final class Host implements ServedEnsemble {
         }
     }
 
-    void releaseDirectory() {
+    private void releaseDirectory() {
         if (directory != null) {
             try {
                 directory.close();

@@ -27,9 +27,6 @@ public interface EnsembleControls {
      */
     void setPaused(int member, boolean paused);
 
-    /** Lets another ensemble use the directory until a member starts again. No member may run. */
-    void releaseDirectory();
-
     /** Returns whether a member is not paused. Called on the loop. */
     boolean isRunning(int member);
 

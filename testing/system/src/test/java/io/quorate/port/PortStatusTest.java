@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPort;
-import io.quorate.embedded.testing.TestingServer;
 import io.quorate.port.RawConnection.Packet;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -80,9 +79,9 @@ final class PortStatusTest {
 
     @Test
     void latencyAndConnectionsAreMeasured() throws IOException {
-        try (TestingServer server = new TestingServer();
-                RawConnection client = RawConnection.open(server.getConnectString())) {
-            String address = server.getConnectString();
+        try (OneMember server = OneMember.start();
+                RawConnection client = RawConnection.open(server.address())) {
+            String address = server.address();
             assertThat(table(address, "mntr", "\t")).doesNotContainKey("zk_avg_latency");
             client.call(OpCode.exists, new ExistsRequest("/a", true));
             client.call(OpCode.exists, new ExistsRequest("/b", true));
@@ -102,9 +101,9 @@ final class PortStatusTest {
 
     @Test
     void eachResetClearsOnlyItsOwnMetrics() throws IOException {
-        try (TestingServer server = new TestingServer();
-                RawConnection client = RawConnection.open(server.getConnectString())) {
-            String address = server.getConnectString();
+        try (OneMember server = OneMember.start();
+                RawConnection client = RawConnection.open(server.address())) {
+            String address = server.address();
             client.call(OpCode.exists, new ExistsRequest("/a", false));
             assertThat(RawConnection.ask(address, "srst")).isEqualTo("Server stats reset.\n");
             assertThat(table(address, "mntr", "\t"))
@@ -122,13 +121,13 @@ final class PortStatusTest {
 
     @Test
     void listOfManyWatchesIsBoundedAndSaysSo() throws IOException {
-        try (TestingServer server = new TestingServer();
-                RawConnection client = RawConnection.open(server.getConnectString())) {
+        try (OneMember server = OneMember.start();
+                RawConnection client = RawConnection.open(server.address())) {
             for (int i = 0; i < 100; i++) {
                 client.call(OpCode.exists, new ExistsRequest("/" + i + "n".repeat(10_000), true));
             }
             for (String word : List.of("wchp", "wchc")) {
-                assertThat(RawConnection.ask(server.getConnectString(), word))
+                assertThat(RawConnection.ask(server.address(), word))
                         .hasSizeBetween(100_000, 512 * 1024)
                         .endsWith("The list is incomplete; wchs counts all watches.\n");
             }
@@ -165,8 +164,8 @@ final class PortStatusTest {
 
     @Test
     void timeToLiveHasZooKeepersLimit() throws IOException {
-        try (TestingServer server = new TestingServer();
-                RawConnection client = RawConnection.open(server.getConnectString())) {
+        try (OneMember server = OneMember.start();
+                RawConnection client = RawConnection.open(server.address())) {
             int flag = CreateMode.PERSISTENT_WITH_TTL.toFlag();
             long most = EphemeralType.TTL.maxValue();
             assertThat(client.call(OpCode.createTTL, new CreateTTLRequest("/a", null, OPEN_ACL_UNSAFE, flag, most + 1)))
@@ -178,15 +177,15 @@ final class PortStatusTest {
 
     @Test
     void requestsOfAClientThatDoesNotReadAreOutstanding() throws IOException {
-        try (TestingServer server = new TestingServer();
-                RawConnection client = RawConnection.open(server.getConnectString())) {
+        try (OneMember server = OneMember.start();
+                RawConnection client = RawConnection.open(server.address())) {
             client.call(OpCode.create, new CreateRequest("/large", new byte[500_000], OPEN_ACL_UNSAFE, 0));
             // The sockets hold far less than these replies.
             for (int i = 0; i < 100; i++) {
                 client.send(OpCode.getData, new GetDataRequest("/large", false));
             }
-            await().untilAsserted(() -> assertThat(RawConnection.ask(server.getConnectString(), "srvr"))
-                    .containsPattern("Outstanding: [1-9]"));
+            await().untilAsserted(() ->
+                    assertThat(RawConnection.ask(server.address(), "srvr")).containsPattern("Outstanding: [1-9]"));
         }
     }
 
@@ -194,8 +193,8 @@ final class PortStatusTest {
     void unknownRequestEndsTheConnection() throws Throwable {
         for (int type : new int[] {UNKNOWN_TYPE, OpCode.check}) {
             String log = logOf(() -> {
-                try (TestingServer server = new TestingServer();
-                        RawConnection client = RawConnection.open(server.getConnectString())) {
+                try (OneMember server = OneMember.start();
+                        RawConnection client = RawConnection.open(server.address())) {
                     assertThat(client.call(type, new CheckVersionRequest("/", -1)))
                             .isEqualTo(Code.UNIMPLEMENTED.intValue());
                     assertThat(client.isEnded()).isTrue();
@@ -208,9 +207,9 @@ final class PortStatusTest {
     @Test
     void saslIsRefusedWithOneLogLine() throws Throwable {
         String log = logOf(() -> {
-            try (TestingServer server = new TestingServer()) {
+            try (OneMember server = OneMember.start()) {
                 for (int i = 0; i < 3; i++) {
-                    try (RawConnection client = RawConnection.open(server.getConnectString())) {
+                    try (RawConnection client = RawConnection.open(server.address())) {
                         Packet reply = client.receiveUntil(client.send(OpCode.sasl, new GetSASLRequest(new byte[0])))
                                 .get(0);
                         assertThat(reply.header().getErr()).isEqualTo(Code.AUTHFAILED.intValue());
@@ -225,7 +224,7 @@ final class PortStatusTest {
         assertThat(log).containsOnlyOnce("does not support SASL").contains("zookeeper.sasl.client=false");
     }
 
-    static String logOf(Executable action) throws Throwable {
+    private static String logOf(Executable action) throws Throwable {
         PrintStream before = System.err;
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));

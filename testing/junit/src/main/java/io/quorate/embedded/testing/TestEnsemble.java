@@ -6,7 +6,6 @@ import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleOptions;
 import io.quorate.embedded.ZooKeeperPort;
-import io.quorate.embedded.ZooKeeperPortOptions;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.session.ClientSession;
 import io.quorate.embedded.session.EmbeddedBackend;
@@ -24,16 +23,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An embedded ensemble with {@link Faults}. {@link QuorateExtension} and {@link TestingCluster} build on it. Use it
- * directly in tests that cannot use the extension, such as those of a framework that keeps its clients between tests.
+ * An embedded ensemble with {@link Faults}. {@link QuorateExtension} builds on it. Use it directly in tests that cannot
+ * use the extension, such as those of a framework that keeps its clients between tests.
  *
  * <p>Any thread may inject faults. Start and close the ensemble from one thread at a time.
  */
@@ -50,10 +47,7 @@ public final class TestEnsemble implements AutoCloseable {
     private final FaultHistory history;
     private final Faults faults;
     private final Map<Quorate, TestClient> clients = new ConcurrentHashMap<>();
-    private final AtomicBoolean started = new AtomicBoolean();
-    private final AtomicBoolean suspended = new AtomicBoolean();
     private final AtomicReference<@Nullable ZooKeeperPort> port = new AtomicReference<>();
-    private final AtomicReference<@Nullable ZooKeeperPortOptions> portOptions = new AtomicReference<>();
 
     private TestEnsemble(EnsembleOptions config) {
         this.members = config.members();
@@ -75,21 +69,10 @@ public final class TestEnsemble implements AutoCloseable {
     }
 
     static TestEnsemble start(EnsembleOptions config) {
-        TestEnsemble made = of(config);
-        made.begin();
+        TestEnsemble made = new TestEnsemble(config);
+        made.ensemble.start();
+        made.history.restart();
         return made;
-    }
-
-    /** Returns an ensemble that is not started. */
-    static TestEnsemble of(EnsembleOptions config) {
-        return new TestEnsemble(config);
-    }
-
-    private void begin() {
-        ensemble.start();
-        if (started.compareAndSet(false, true)) {
-            history.restart();
-        }
     }
 
     /** Returns the ensemble. Clients connect to it through {@link EmbeddedEnsemble#backend()}. */
@@ -113,32 +96,11 @@ public final class TestEnsemble implements AutoCloseable {
     /** Returns the port for ZooKeeper clients. It is opened when it is first asked for, and remains open. */
     ZooKeeperPort port() {
         ZooKeeperPort open = port.get();
-        return open == null ? openPort(ZooKeeperPortOptions.defaults()) : open;
-    }
-
-    ZooKeeperPort openPort(ZooKeeperPortOptions options, int... ports) {
-        ZooKeeperPort opened = ensemble.openZooKeeperPort(options, ports);
-        portOptions.set(options);
-        port.set(opened);
-        return opened;
-    }
-
-    /** Releases the ports and the directory until the next start, so that another server can take them meanwhile. */
-    void suspend() {
-        if (!suspended.getAndSet(true)) {
-            port().close();
-            controls().releaseDirectory();
+        if (open == null) {
+            open = ensemble.openZooKeeperPort();
+            port.set(open);
         }
-    }
-
-    private void resumePort() {
-        if (suspended.getAndSet(false)) {
-            openPort(
-                    Objects.requireNonNull(portOptions.get()),
-                    Stream.of(port().connectString().split(",", -1))
-                            .mapToInt(address -> Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)))
-                            .toArray());
-        }
+        return open;
     }
 
     // ---- clients
@@ -210,30 +172,6 @@ public final class TestEnsemble implements AutoCloseable {
     }
 
     // ---- members
-
-    /** Starts the members that do not run, and waits until all of them serve. */
-    void startAll() {
-        resumePort();
-        begin();
-        healAll();
-    }
-
-    /** Starts a member unless it runs. The first start starts all members. */
-    void startMember(int member) {
-        resumePort();
-        begin();
-        if (isDown(member)) {
-            ensemble.kill(member);
-            ensemble.start(member);
-        }
-    }
-
-    /** Kills a member if it runs. */
-    void killMember(int member) {
-        if (started.get()) {
-            ensemble.kill(member);
-        }
-    }
 
     boolean hasSession(long session) {
         return controls().onLoop(() -> newest().state().session(session).isPresent());

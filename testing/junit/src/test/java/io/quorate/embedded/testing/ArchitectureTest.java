@@ -39,9 +39,4 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     protected Set<String> threadOwners() {
         return Set.of(SweptInstance.class.getName(), Turns.class.getName());
     }
-
-    @Override
-    protected Set<String> propertyReaders() {
-        return Set.of(ServerProperties.class.getName());
-    }
 }

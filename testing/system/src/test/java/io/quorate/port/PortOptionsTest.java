@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.embedded.testing.TestingServer;
+import io.quorate.embedded.ZooKeeperPortOptions;
 import io.quorate.support.Gate;
 import java.io.EOFException;
 import java.io.IOException;
@@ -26,52 +26,34 @@ import org.apache.zookeeper.proto.SetACLRequest;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
-/** The replacement of Curator's server takes ZooKeeper's system properties. */
+/** The options of a port have the effects of ZooKeeper's settings. */
 @Timeout(120)
-@Isolated("sets system properties")
 @Gate
-final class ServerPropertiesTest {
+final class PortOptionsTest {
 
-    private static final String INTERVAL = "znode.container.checkIntervalMs";
-    private static final String NEVER_USED = "znode.container.maxNeverUsedIntervalMs";
-
-    private static TestingServer start(String property, String value) {
-        String before = System.setProperty(property, value);
-        try {
-            return new TestingServer();
-        } finally {
-            if (before == null) {
-                System.clearProperty(property);
-            } else {
-                System.setProperty(property, before);
-            }
-        }
-    }
+    private static final Duration HOUR = Duration.ofHours(1);
 
     private static CreateRequest node(String path, int bytes, CreateMode mode) {
         return new CreateRequest(path, new byte[bytes], OPEN_ACL_UNSAFE, mode.toFlag());
     }
 
     @Test
-    void largestRequestHoldsAlsoAfterARestart() throws IOException {
-        try (TestingServer server = start("jute.maxbuffer", "0x400")) {
-            server.restart();
-            try (RawConnection client = RawConnection.open(server.getConnectString())) {
-                assertThat(client.call(OpCode.create, node("/small", 900, CreateMode.PERSISTENT)))
-                        .isZero();
-                assertThatThrownBy(() -> client.call(OpCode.create, node("/large", 1_024, CreateMode.PERSISTENT)))
-                        .isInstanceOfAny(EOFException.class, SocketException.class);
-            }
+    void requestAboveTheLimitEndsTheConnection() throws IOException {
+        try (OneMember server = OneMember.start(ZooKeeperPortOptions.builder().maxRequestBytes(1_024));
+                RawConnection client = RawConnection.open(server.address())) {
+            assertThat(client.call(OpCode.create, node("/small", 900, CreateMode.PERSISTENT)))
+                    .isZero();
+            assertThatThrownBy(() -> client.call(OpCode.create, node("/large", 1_024, CreateMode.PERSISTENT)))
+                    .isInstanceOfAny(EOFException.class, SocketException.class);
         }
     }
 
     @Test
-    void superUserComesFromTheProperty() throws Exception {
+    void superUserIgnoresAcls() throws Exception {
         String digest = DigestAuthenticationProvider.generateDigest("super:test");
-        try (TestingServer server = start("zookeeper.DigestAuthenticationProvider.superDigest", digest);
-                RawConnection client = RawConnection.open(server.getConnectString())) {
+        try (OneMember server = OneMember.start(ZooKeeperPortOptions.builder().superDigest(digest));
+                RawConnection client = RawConnection.open(server.address())) {
             client.call(OpCode.setACL, new SetACLRequest("/", Ids.READ_ACL_UNSAFE, -1));
             assertThat(client.call(OpCode.create, node("/a", 0, CreateMode.PERSISTENT)))
                     .isEqualTo(Code.NOAUTH.intValue());
@@ -83,11 +65,13 @@ final class ServerPropertiesTest {
 
     /** The server with the defaults gets its nodes last, so its removals show that the other one is past that time. */
     @Test
-    void checkIntervalDelaysTheRemovalOfNodes() throws IOException {
-        try (TestingServer slow = start(INTERVAL, "3600000");
-                TestingServer usual = new TestingServer();
-                RawConnection ofSlow = RawConnection.open(slow.getConnectString());
-                RawConnection ofUsual = RawConnection.open(usual.getConnectString())) {
+    void nodesRemainDuringTheRemovalDelay() throws IOException {
+        try (OneMember slow = OneMember.start(ZooKeeperPortOptions.builder()
+                        .containerRemovalDelay(HOUR)
+                        .ttlRemovalDelay(HOUR));
+                OneMember usual = OneMember.start();
+                RawConnection ofSlow = RawConnection.open(slow.address());
+                RawConnection ofUsual = RawConnection.open(usual.address())) {
             for (RawConnection client : List.of(ofSlow, ofUsual)) {
                 client.call(OpCode.createContainer, node("/container", 0, CreateMode.CONTAINER));
                 client.call(OpCode.create, node("/container/child", 0, CreateMode.PERSISTENT));
@@ -108,12 +92,14 @@ final class ServerPropertiesTest {
 
     @Test
     void containerThatNeverHadAChildIsRemovedOnlyOnRequest() throws IOException {
-        try (TestingServer usual = new TestingServer();
-                TestingServer patient = start(NEVER_USED, "3600000");
-                TestingServer eager = start(NEVER_USED, "200");
-                RawConnection ofUsual = RawConnection.open(usual.getConnectString());
-                RawConnection ofPatient = RawConnection.open(patient.getConnectString());
-                RawConnection ofEager = RawConnection.open(eager.getConnectString())) {
+        try (OneMember usual = OneMember.start();
+                OneMember patient =
+                        OneMember.start(ZooKeeperPortOptions.builder().unusedContainerLifetime(HOUR));
+                OneMember eager = OneMember.start(
+                        ZooKeeperPortOptions.builder().unusedContainerLifetime(Duration.ofMillis(200)));
+                RawConnection ofUsual = RawConnection.open(usual.address());
+                RawConnection ofPatient = RawConnection.open(patient.address());
+                RawConnection ofEager = RawConnection.open(eager.address())) {
             for (RawConnection client : List.of(ofUsual, ofPatient, ofEager)) {
                 assertThat(client.call(OpCode.createContainer, node("/unused", 0, CreateMode.CONTAINER)))
                         .isZero();
@@ -123,20 +109,5 @@ final class ServerPropertiesTest {
             assertThat(ofUsual.call(OpCode.exists, exists)).isZero();
             assertThat(ofPatient.call(OpCode.exists, exists)).isZero();
         }
-    }
-
-    @Test
-    void requestSizeAboveTheLimitIsLogged() throws Throwable {
-        assertThat(PortStatusTest.logOf(() -> start("jute.maxbuffer", "4194304").close()))
-                .contains("jute.maxbuffer is 4194304", "more than 1048575 bytes");
-        assertThat(PortStatusTest.logOf(() -> start("jute.maxbuffer", "1048575").close()))
-                .doesNotContain("jute.maxbuffer");
-    }
-
-    @Test
-    void invalidPropertyIsRefusedByName() {
-        assertThatThrownBy(() -> start(INTERVAL, "soon"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(INTERVAL);
     }
 }
