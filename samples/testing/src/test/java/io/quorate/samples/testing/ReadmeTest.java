@@ -1,0 +1,70 @@
+package io.quorate.samples.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
+
+/** Copies the test from the README as a reader does, and runs it before and after the fix that the README shows. */
+class ReadmeTest {
+
+    @Test
+    void mistakeGivesTheQuotedReport(@TempDir Path directory) throws Exception {
+        List<String> quoted = block("text").lines().toList();
+
+        assertThat(failures(block("java"), directory))
+                .anySatisfy(failure -> assertThat(report(failure)).containsSubsequence(quoted));
+    }
+
+    @Test
+    void fixPassesEachRun(@TempDir Path directory) throws Exception {
+        List<String> diff = block("diff").lines().map(line -> line.substring(1)).toList();
+
+        assertThat(failures(block("java").replace(diff.get(0), diff.get(1)), directory))
+                .isEmpty();
+    }
+
+    private static String block(String language) throws IOException {
+        String section = Files.readString(Path.of("../../README.md")).split("## One test, every fault", -1)[1];
+        return section.split("```" + language + "\\R", -1)[1].split("```", -1)[0];
+    }
+
+    private static List<String> report(Throwable failure) {
+        return Stream.concat(Stream.of(failure), Stream.of(failure.getSuppressed()))
+                .flatMap(part -> String.valueOf(part.getMessage()).lines())
+                .toList();
+    }
+
+    private static List<Throwable> failures(String code, Path directory) throws Exception {
+        Path source = Files.writeString(directory.resolve("InvoiceTest.java"), code);
+        String classPath = System.getProperty("java.class.path");
+        ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
+        assertThat(javac.run(System.out, System.err, "-proc:none", "-cp", classPath, source.toString()))
+                .isZero();
+
+        SummaryGeneratingListener listener = new SummaryGeneratingListener();
+        URL[] classes = {directory.toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(classes, ReadmeTest.class.getClassLoader())) {
+            var request =
+                    LauncherDiscoveryRequestBuilder.request().selectors(selectClass(loader.loadClass("InvoiceTest")));
+            LauncherFactory.create().execute(request.build(), listener);
+        }
+        assertThat(listener.getSummary().getTestsSucceededCount()).isPositive();
+        return listener.getSummary().getFailures().stream()
+                .map(TestExecutionSummary.Failure::getException)
+                .toList();
+    }
+}
