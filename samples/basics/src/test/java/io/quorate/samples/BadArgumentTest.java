@@ -18,7 +18,7 @@ final class BadArgumentTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> GuardedWrite.main(new String[] {"etcd://localhost:2379"}))
                 .withMessageContaining("'etcd'")
-                .withMessageContaining("present: embedded, member, postgres, postgresql, zookeeper");
+                .withMessageContaining("present: embedded, member, postgres, postgresql, rival, zookeeper");
     }
 
     @Test

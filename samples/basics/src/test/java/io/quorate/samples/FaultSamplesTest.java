@@ -55,7 +55,11 @@ final class FaultSamplesTest {
     void memberInstanceWorksOnceItsQuorumServes() throws Exception {
         try (MemberFiles files = MemberFiles.write(1)) {
             String properties = files.properties(1).toString();
+            List<String> first = Output.of(() -> MemberInstance.main(new String[] {properties}));
+
+            // The member keeps its data, so a restart does not repeat a token.
             assertThat(Output.of(() -> MemberInstance.main(new String[] {properties})))
+                    .isNotEqualTo(first)
                     .singleElement()
                     .asString()
                     .matches("Writes the report under token \\d+");
@@ -65,7 +69,7 @@ final class FaultSamplesTest {
     @Test
     void growingEnsembleAddsAndRemovesAMember() throws Exception {
         assertThat(Output.of(() -> GrowingEnsemble.main(new String[0])))
-                .hasSize(2)
-                .startsWith("there are 2 members");
+                .hasSize(3)
+                .startsWith("there are 2 members", "members that remain: 1");
     }
 }

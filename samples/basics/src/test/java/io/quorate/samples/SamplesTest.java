@@ -1,7 +1,15 @@
 package io.quorate.samples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.quorate.CommitFailedException;
+import io.quorate.Key;
+import io.quorate.OwnershipLostException;
+import io.quorate.Quorate;
+import io.quorate.lease.GrantRule;
+import io.quorate.lease.WaitQueue;
 import io.quorate.samples.barrier.ImportInParts;
 import io.quorate.samples.barrier.LoadTest;
 import io.quorate.samples.breaker.FirstBreaker;
@@ -38,12 +46,18 @@ import io.quorate.samples.shard.FirstShards;
 import io.quorate.samples.value.TicketSale;
 import io.quorate.support.Full;
 import io.quorate.support.Gate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryNTimes;
 import org.apache.curator.test.TestingServer;
+import org.apache.zookeeper.KeeperException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -140,6 +154,58 @@ final class SamplesTest {
                 .containsExactly("Packed order 42 under token N");
     }
 
+    Stream<Arguments> guardedWrites() {
+        return Stream.of(
+                Arguments.of("/shipping", (Sample) GuardedWrite::main),
+                Arguments.of("/transfers", (Sample) MoneyTransfer::main),
+                Arguments.of("/billing", (Sample) FirstLatch::main),
+                Arguments.of("/labels", (Sample) FirstTaskQueue::main));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("guardedWrites")
+    void writeOfAStaleHolderIsRefused(String key, Sample sample) throws Exception {
+        List<String> successes =
+                Output.of(() -> assertThatThrownBy(() -> sample.run(new String[] {"rival://evicts" + key}))
+                        .isInstanceOfAny(CommitFailedException.class, OwnershipLostException.class));
+
+        assertThat(successes).isEmpty();
+    }
+
+    @Test
+    void priceIsNotSetAfterARivalHasChangedIt() throws Exception {
+        assertThat(Output.of(() -> TicketSale.main(new String[] {"rival://overtakes/atomic-values"})))
+                .singleElement()
+                .asString()
+                .startsWith("Sells seat");
+    }
+
+    Stream<Arguments> locks() {
+        return Stream.of(
+                Arguments.of("/locks", "orders/42", (Sample) FirstLock::main),
+                Arguments.of("/locks", "orders/42", (Sample) ShipOrder::main),
+                Arguments.of("/leaders", "reports", (Sample) LeaderOnlyJob::main),
+                Arguments.of("/own-locks", "printer", (Sample) OwnLock::main));
+    }
+
+    @ParameterizedTest(name = "{index} {1}")
+    @MethodSource("locks")
+    void sampleWaitsForTheHolderOfItsLock(String root, String name, Sample sample) throws Exception {
+        String uri = "zookeeper://" + server.getConnectString() + "/waiting?connectionTimeout=60s";
+        FutureTask<List<String>> run = new FutureTask<>(() -> Output.of(() -> sample.run(new String[] {uri})));
+        try (Quorate rival = Quorate.open(uri)) {
+            WaitQueue queue = WaitQueue.of(rival, Key.of(root), name, GrantRule.FIRST_ONLY);
+            assertThat(queue.acquire().isHeld()).isTrue();
+
+            new Thread(run).start();
+
+            await().atMost(Duration.ofMinutes(1))
+                    .failFast(run::isDone)
+                    .until(() -> queue.viewAsync().get().waiters().size() == 1);
+        }
+        assertThat(run.get()).isNotEmpty();
+    }
+
     @Test
     void loginTakesALockAndPrintsNoPassword() throws Exception {
         assertThat(Output.of(() -> ZooKeeperLogin.main(new String[] {server.getConnectString()})))
@@ -147,6 +213,12 @@ final class SamplesTest {
                 .asString()
                 .contains("zookeeper.client.secure")
                 .doesNotContain("hunter2");
+        try (CuratorFramework stranger =
+                CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryNTimes(100, 100))) {
+            stranger.start();
+            assertThatThrownBy(() -> stranger.getChildren().forPath("/shop"))
+                    .isInstanceOf(KeeperException.NoAuthException.class);
+        }
     }
 
     @ParameterizedTest

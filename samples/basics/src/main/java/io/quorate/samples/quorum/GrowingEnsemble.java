@@ -25,6 +25,8 @@ public final class GrowingEnsemble {
                                     second.toBuilder().bootstrap(false).build())
                             .start()) {
                 change(member, addressOf(second, 2));
+                System.out.println(
+                        "members that remain: " + member.describe().members().size());
                 System.out.println("member 2 was added and removed; it is "
                         + added.status().role());
             }

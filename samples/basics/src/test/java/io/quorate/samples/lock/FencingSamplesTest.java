@@ -1,10 +1,18 @@
 package io.quorate.samples.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.samples.support.Timeline;
 import io.quorate.support.postgres.PostgresServer;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -37,10 +45,27 @@ final class FencingSamplesTest {
     }
 
     @Test
-    void fencedTransactionNumbersItsInvoices() throws Exception {
+    void fencedTransactionCommitsOnlyUnderItsLock() throws Exception {
         FencedTransaction.main(new String[] {SERVER.jdbcUrl()});
         FencedTransaction.main(new String[] {SERVER.jdbcUrl()});
 
+        FutureTask<Boolean> stale = new FutureTask<>(() -> {
+            FencedTransaction.main(new String[] {SERVER.jdbcUrl()});
+            return true;
+        });
+        // The third run waits for the table, and loses its lease meanwhile.
+        try (Quorate operator = Quorate.open(SERVER.uri());
+                Connection blocker = DriverManager.getConnection(SERVER.jdbcUrl());
+                Statement statement = blocker.createStatement()) {
+            blocker.setAutoCommit(false);
+            statement.execute("lock table invoices");
+            new Thread(stale).start();
+            String waiters = "select count(*) from pg_locks where relation = 'invoices'::regclass and not granted";
+            await().atMost(Duration.ofMinutes(1)).until(() -> "1".equals(SERVER.query(waiters)));
+            operator.admin().evict(operator.lock("billing").view().holder().orElseThrow());
+        }
+
+        assertThatThrownBy(stale::get).hasCauseInstanceOf(SQLException.class);
         assertThat(SERVER.query("select array_agg(number order by number) from invoices"))
                 .isEqualTo("{1,2}");
     }

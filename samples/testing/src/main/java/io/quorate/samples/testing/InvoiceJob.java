@@ -52,7 +52,7 @@ public final class InvoiceJob implements AutoCloseable {
 
     private void lead(Leadership leadership) throws InterruptedException {
         while (!leadership.shouldStop()) {
-            issueNext(leadership);
+            issueNext(quorate, leadership);
             if (stopped.await(period.toMillis(), TimeUnit.MILLISECONDS)) {
                 return;
             }
@@ -63,7 +63,7 @@ public final class InvoiceJob implements AutoCloseable {
      * The guard refuses the commit of an instance that leads no more, whatever it believes; the revision, a repeated
      * one.
      */
-    private void issueNext(Leadership leadership) throws InterruptedException {
+    static void issueNext(Quorate quorate, Leadership leadership) throws InterruptedException {
         Optional<Entry> last = quorate.get(LAST);
         long next = last.map(InvoiceJob::number).orElse(0L) + 1;
         Commit.Builder commit = Commit.builder()

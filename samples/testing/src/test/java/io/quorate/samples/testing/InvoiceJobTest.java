@@ -1,8 +1,10 @@
 package io.quorate.samples.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.CommitFailedException;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
@@ -10,6 +12,8 @@ import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.testing.Fault;
 import io.quorate.embedded.testing.Faults;
 import io.quorate.embedded.testing.QuorateTest;
+import io.quorate.leader.LeaderLatch;
+import io.quorate.leader.Leadership;
 import io.quorate.spi.Snapshot;
 import java.time.Duration;
 import java.util.Set;
@@ -68,6 +72,7 @@ class InvoiceJobTest {
                 one.start();
                 awaitProgress();
                 other.start();
+                awaitProgress();
                 assertThat(other.leads()).isFalse();
             }
 
@@ -108,7 +113,7 @@ class InvoiceJobTest {
     }
 
     @Test
-    void instanceThatStandsStillIssuesNothingWhenItGoesOn(Quorate first, Quorate second, Faults faults)
+    void pausedInstanceNoLongerLeadsWhenItResumes(Quorate first, Quorate second, Faults faults)
             throws InterruptedException {
         try (InvoiceJob one = new InvoiceJob(first, PERIOD);
                 InvoiceJob other = new InvoiceJob(second, PERIOD)) {
@@ -116,7 +121,7 @@ class InvoiceJobTest {
             awaitProgress();
             other.start();
 
-            // Its session ends meanwhile. Afterwards the guard refuses its next write.
+            // Its session ends meanwhile, and the other instance takes over.
             try (Fault pause = faults.pause(first)) {
                 await().atMost(LIMIT).until(other::leads);
                 assertThat(pause.isHealed()).isFalse();
@@ -147,14 +152,28 @@ class InvoiceJobTest {
 
     @Test
     void invoiceWhoseConfirmationIsLostIsNotIssuedTwice(Quorate client, Faults faults) throws InterruptedException {
-        try (InvoiceJob job = new InvoiceJob(client, PERIOD)) {
-            job.start();
-            awaitProgress();
+        try (LeaderLatch latch = client.leaderLatch("invoices")) {
+            latch.start();
+            Leadership leadership = latch.await(LIMIT);
 
             faults.loseReplyAfterCommit(client);
-
-            awaitProgress();
+            InvoiceJob.issueNext(client, leadership);
         }
+        assertThat(last()).isOne();
         assertNothingIsMissing();
+    }
+
+    /** A task can lose its leadership just after it has checked it. */
+    @Test
+    void guardRefusesTheInvoiceOfAFormerLeader(Quorate client, Faults faults) throws InterruptedException {
+        try (LeaderLatch latch = client.leaderLatch("invoices")) {
+            latch.start();
+            Leadership stale = latch.await(LIMIT);
+
+            faults.expire(client);
+
+            assertThatThrownBy(() -> InvoiceJob.issueNext(client, stale)).isInstanceOf(CommitFailedException.class);
+        }
+        assertThat(last()).isZero();
     }
 }

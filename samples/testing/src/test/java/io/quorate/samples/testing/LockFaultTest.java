@@ -14,6 +14,8 @@ class LockFaultTest {
     @Test
     void lockMovesWhenTheSessionOfItsHolderExpires(Quorate ana, Quorate ben, Faults faults) throws Exception {
         try (LockLease first = ana.lock("report").acquire()) {
+            assertTrue(ben.lock("report").tryAcquire().isEmpty());
+
             faults.expire(ana);
 
             try (LockLease second = ben.lock("report").acquire()) {
