@@ -120,7 +120,9 @@ final class TimeoutsTest {
 
     /** The JDK's one timer thread completes a future first, and notifies the breaker afterwards. */
     private static void awaitJdkTimer() {
-        new CompletableFuture<String>().completeOnTimeout("", 1, NANOSECONDS).join();
+        // This lets no time pass. It queues a task behind the one that the timer is running.
+        CompletableFuture<String> nextTask = new CompletableFuture<>();
+        nextTask.completeOnTimeout("", 0, NANOSECONDS).join();
     }
 
     // ---------------------------------------------------------------- the place of the timeout

@@ -156,14 +156,14 @@ public final class EveryFaultExtension implements TestTemplateInvocationContextP
 
         @Override
         public void afterEach(ExtensionContext context) {
-            Optional<Throwable> failure = context.getExecutionException();
-            if (failure.isPresent()) {
-                failure.get().addSuppressed(new InjectedFaults(report(context)));
-            } else if (!run.isComplete()) {
+            if (context.getExecutionException().isPresent()) {
+                return;
+            }
+            if (!run.isComplete()) {
                 throw new AssertionError("this run has tested nothing: take a Sweep as a parameter, add two instances,"
                         + " call run(), and do not catch its failure");
             } else if (run.missedItsFault()) {
-                Assumptions.abort("the task did not reach this step in this run: let the work wait for the task");
+                Assumptions.abort("a task took this step in the run without faults, but not in this run");
             }
         }
 
@@ -184,6 +184,10 @@ public final class EveryFaultExtension implements TestTemplateInvocationContextP
 
         @Override
         public void testFailed(ExtensionContext context, @Nullable Throwable cause) {
+            // A leak fails the run only after afterEach.
+            if (cause != null) {
+                cause.addSuppressed(new InjectedFaults(report(context)));
+            }
             ended = true;
         }
 

@@ -15,7 +15,7 @@ final class InjectedFaults extends Exception {
     /** Returns the text of the report. */
     static String describe(List<String> history, List<MemberStatus> members) {
         String faults = history.isEmpty()
-                ? "no faults were injected into this test through Faults"
+                ? "this test called no method of Faults"
                 : "faults of this test, counted from its beginning:\n" + String.join("\n", history);
         return faults + "\nat its end: " + members;
     }

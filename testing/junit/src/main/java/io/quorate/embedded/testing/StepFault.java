@@ -6,6 +6,7 @@ import io.quorate.OwnershipLostException;
 import io.quorate.SessionExpiredException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.breaker.CircuitBreakerOpenException;
+import io.quorate.config.InvalidConfigException;
 import io.quorate.config.RolloutWithdrawnException;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -110,7 +111,9 @@ record StepFault(Kind kind, Step step, Recording recording) {
 
     /** Returns whether the fault can cause an exception through state that the instances share. */
     private boolean causesInAnyInstance(Throwable failure) {
+        // A rollout is refused if no instance runs, and the one that stalls may have been the only one.
         return failure instanceof RolloutWithdrawnException
+                || (kind == Kind.STALL && failure instanceof InvalidConfigException)
                 || (kind == Kind.FAILURE && failure instanceof CircuitBreakerOpenException);
     }
 

@@ -7,7 +7,9 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMetho
 import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
+import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
+import io.quorate.config.Rollout;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderLatch;
@@ -20,6 +22,7 @@ import java.io.Flushable;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -137,7 +140,7 @@ class EveryFaultTest {
                 run(select(TypicalMistakes.Mistaken.class, "unguardedCommit"), Map.of("quorate.fault", name));
 
         assertThat(names(results.testEvents().started())).containsExactly("no fault", "no fault, ben first", name);
-        assertThat(failures(results).get(0).getSuppressed()[0].getMessage())
+        assertThat(failures(results).get(0).getSuppressed()[1].getMessage())
                 .containsSubsequence(
                         "ben after reading /a",
                         "FAULT: " + name,
@@ -148,7 +151,7 @@ class EveryFaultTest {
 
     @Test
     void runThatCannotBeSelectedIsRefused() {
-        MethodSelector test = select(InvoiceSweepTest.class, "invoiceNumbersAreUnique");
+        MethodSelector test = select(Flawed.class, "blocksItsRival");
 
         assertThat(failures(run(test, Map.of("quorate.fault", "ana sleeps"))))
                 .singleElement()
@@ -210,6 +213,13 @@ class EveryFaultTest {
         assertThat(names(runs.succeeded())).contains("ana stalls at the start of leader election 'mail' (task)");
     }
 
+    @Test
+    void stallOfTheOnlyWatcherExplainsARefusedRollout() {
+        run(select(Timed.class, "rollsOut"), Map.of("quorate.fault", "ana stalls at 'request'"))
+                .testEvents()
+                .assertStatistics(statistics -> statistics.succeeded(3));
+    }
+
     @Gate
     @Test
     void leaseThatAnExceptionLeavesOpenIsFound() {
@@ -254,6 +264,26 @@ class EveryFaultTest {
             });
             sweep.add("ben", ben, () -> {});
             sweep.run();
+        }
+
+        @EveryFault
+        void rollsOut(Quorate ana, Quorate ben, Sweep sweep) throws InterruptedException {
+            ben.configPublisher("range")
+                    .publish(ConfigUpdate.create().set("min", "1").set("max", "2"));
+            ConfigWatcher<?> watcher = ConfigWatcher.builder("range", TypicalMistakes.Range.class)
+                    .healthCheck(List::of)
+                    .start(ana);
+            try (watcher) {
+                sweep.add("ana", ana, () -> Sweep.mark(ana, "request"));
+                sweep.add(
+                        "ben",
+                        ben,
+                        () -> ben.configPublisher("range")
+                                .rollOut(
+                                        ConfigUpdate.create().set("max", "3"),
+                                        Rollout.inSteps("100%").bake(Duration.ofMillis(100))));
+                sweep.run();
+            }
         }
 
         @EveryFault
