@@ -17,9 +17,7 @@ import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 
-/**
- * A call that does almost nothing, through a closed breaker that all threads share. Both breakers have their defaults.
- */
+/** A call that does almost nothing, through a closed breaker. Both breakers have their defaults. */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 2, time = 1)
@@ -57,11 +55,10 @@ public class BreakerBenchmark {
         private int number;
     }
 
-    static Figure measure(Subject subject, int threads) throws RunnerException {
+    static Figure measure(Subject subject) throws RunnerException {
         String method = subject == Subject.RESILIENCE4J ? "resilience4j" : "quorate";
         var result = new Runner(new OptionsBuilder()
                         .include(BreakerBenchmark.class.getName() + "." + method + "$")
-                        .threads(threads)
                         .forks(0)
                         .build())
                 .runSingle();

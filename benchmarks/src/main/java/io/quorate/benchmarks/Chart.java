@@ -9,9 +9,16 @@ import java.util.Set;
 /** Draws the lock rows as bars. The picture has a background of its own, so it is readable on light and dark pages. */
 final class Chart {
 
-    private static final Set<Row> ROWS = EnumSet.range(Row.LOCK_1, Row.HANDOVER_16);
-    private static final List<Subject> SUBJECTS =
-            List.of(Subject.QUORATE, Subject.ZOOKEEPER, Subject.ETCD, Subject.QUORATE_NO_DISK, Subject.HAZELCAST);
+    private static final Set<Row> ROWS = EnumSet.of(Row.LOCK_1, Row.LOCK_8);
+    private static final List<Subject> SUBJECTS = List.of(
+            Subject.QUORATE_NO_DISK,
+            Subject.HAZELCAST,
+            Subject.QUORATE,
+            Subject.QUORATE_ON_ZOOKEEPER,
+            Subject.CURATOR,
+            Subject.ETCD,
+            Subject.QUORATE_ON_POSTGRES,
+            Subject.SHEDLOCK);
     private static final int WIDTH = 760;
     private static final int LEFT = 170;
     private static final int LONGEST = 520;
@@ -52,7 +59,7 @@ final class Chart {
         List<String> lines = new ArrayList<>(List.of(
                 String.format(
                         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" role=\"img\">", WIDTH, y),
-                "<title>Locks on three members over TCP: higher is better</title>",
+                "<title>Lock cycles a second: higher is better</title>",
                 STYLE,
                 "<rect class=\"page\" width=\"100%\" height=\"100%\"/>"));
         lines.addAll(bars);
@@ -65,7 +72,7 @@ final class Chart {
     }
 
     private static String bar(Subject subject, double rate, double width, int y) {
-        boolean ours = subject == Subject.QUORATE || subject == Subject.QUORATE_NO_DISK;
+        boolean ours = subject.label().startsWith("Quorate");
         return String.format(
                 Locale.ROOT,
                 "<text x=\"%d\" y=\"%d\" text-anchor=\"end\">%s</text><rect class=\"%s\" x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"%d\"/>"

@@ -1,20 +1,21 @@
 package io.quorate.benchmarks;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.cache.CuratorCache;
+import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.ExponentialBackoffRetry;
-import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.Op;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 
-/** Curator's locks, and writes through ZooKeeper's own client, which costs less. */
+/** Curator's recipes, and writes through ZooKeeper's own client, which costs less. */
 final class CuratorClient implements Client {
 
     private static final int TIMEOUT_MILLIS = 30_000;
@@ -22,7 +23,7 @@ final class CuratorClient implements Client {
     private static final int RETRIES = 10;
     private static final String PATH = "/bench";
     private static final byte[] VALUE = new byte[VALUE_SIZE];
-    private static final int PER_TRANSACTION = 100;
+    private static final String CONFIG = "/config";
 
     private final CuratorFramework curator;
     private final ZooKeeper zooKeeper;
@@ -35,6 +36,7 @@ final class CuratorClient implements Client {
         zooKeeper = curator.getZookeeperClient().getZooKeeper();
         if (number == 0) {
             curator.create().forPath(PATH, VALUE);
+            curator.create().forPath(CONFIG, VALUE);
         }
     }
 
@@ -52,12 +54,17 @@ final class CuratorClient implements Client {
     }
 
     @Override
-    public void commit() throws KeeperException, InterruptedException {
-        zooKeeper.setData(PATH, VALUE, -1);
+    public boolean canTake(String name) throws Exception {
+        InterProcessMutex mutex = new InterProcessMutex(curator, "/locks/" + name);
+        boolean isTaken = mutex.acquire(0, TimeUnit.SECONDS);
+        if (isTaken) {
+            mutex.release();
+        }
+        return isTaken;
     }
 
     @Override
-    public CompletableFuture<?> commitAsync() {
+    public CompletableFuture<?> write() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         zooKeeper.setData(
                 PATH,
@@ -75,17 +82,41 @@ final class CuratorClient implements Client {
     }
 
     @Override
-    public void fill(int entries) throws KeeperException, InterruptedException {
-        for (int parent = 0; parent < entries / PER_TRANSACTION; parent++) {
-            List<Op> creates = new ArrayList<>();
-            String path = "/parent-" + parent;
-            creates.add(Op.create(path, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
-            for (int entry = 0; entry < PER_TRANSACTION; entry++) {
-                creates.add(
-                        Op.create(path + "/entry-" + entry, VALUE.clone(), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
+    public Candidate candidate() throws Exception {
+        LeaderLatch latch = new LeaderLatch(curator, "/election");
+        latch.start();
+        return new Candidate() {
+            @Override
+            public int participants() throws Exception {
+                return latch.getParticipants().size();
             }
-            zooKeeper.multi(creates);
-        }
+
+            @Override
+            public void awaitLeadership() throws InterruptedException, IOException {
+                latch.await();
+            }
+
+            @Override
+            public void close() throws IOException {
+                latch.close();
+            }
+        };
+    }
+
+    @Override
+    public void watch(boolean isChecked, IntConsumer listener) {
+        CuratorCache cache = CuratorCache.build(curator, CONFIG, CuratorCache.Options.SINGLE_NODE_CACHE);
+        cache.listenable()
+                .addListener((type, before, after) ->
+                        listener.accept(ByteBuffer.wrap(after.getData()).getInt()));
+        cache.start();
+    }
+
+    @Override
+    public void publish(boolean isChecked, int value) throws Exception {
+        curator.setData()
+                .forPath(
+                        CONFIG, ByteBuffer.allocate(Integer.BYTES).putInt(value).array());
     }
 
     @Override

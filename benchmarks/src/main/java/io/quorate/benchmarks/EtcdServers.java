@@ -4,15 +4,16 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.Lock;
 import io.etcd.jetcd.maintenance.StatusResponse;
+import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.support.Observers;
 import io.quorate.support.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -24,6 +25,7 @@ final class EtcdServers implements Service {
     private static final long LEASE_SECONDS = 30;
 
     private final Map<String, Process> serversByUrl = new LinkedHashMap<>();
+    private final Process firstLeader;
 
     EtcdServers() throws Exception {
         List<Integer> ports = FreePorts.find(2 * SIZE);
@@ -34,7 +36,7 @@ final class EtcdServers implements Service {
         for (int i = 0; i < SIZE; i++) {
             serversByUrl.put(url(ports.get(i)), start(i, url(ports.get(i)), url(ports.get(SIZE + i)), peers));
         }
-        leader();
+        firstLeader = leader();
     }
 
     private static String url(int port) {
@@ -60,9 +62,9 @@ final class EtcdServers implements Service {
         }
     }
 
-    private io.etcd.jetcd.Client open() {
+    private static io.etcd.jetcd.Client open(Collection<String> urls) {
         return io.etcd.jetcd.Client.builder()
-                .endpoints(serversByUrl.keySet().toArray(String[]::new))
+                .endpoints(urls.toArray(String[]::new))
                 .loadBalancerPolicy("round_robin")
                 // The servers close a connection that sends pings while it is idle.
                 .keepaliveWithoutCalls(false)
@@ -71,12 +73,19 @@ final class EtcdServers implements Service {
 
     @Override
     public Client client(int number) throws Exception {
-        return new EtcdClient(open());
+        return new EtcdClient(open(serversByUrl.keySet().stream()
+                .filter(url -> !firstLeader.equals(serversByUrl.get(url)))
+                .toList()));
+    }
+
+    @Override
+    public boolean leaderServesClients() throws InterruptedException {
+        return !leader().equals(firstLeader);
     }
 
     @Override
     public Process leader() throws InterruptedException {
-        try (io.etcd.jetcd.Client client = open()) {
+        try (io.etcd.jetcd.Client client = open(serversByUrl.keySet())) {
             while (true) {
                 for (Map.Entry<String, Process> server : serversByUrl.entrySet()) {
                     if (leads(client, server.getKey())) {
@@ -100,9 +109,6 @@ final class EtcdServers implements Service {
     }
 
     private static final class EtcdClient implements Client {
-
-        private static final ByteSequence KEY = bytes("bench");
-        private static final ByteSequence VALUE = ByteSequence.from(new byte[VALUE_SIZE]);
 
         private final io.etcd.jetcd.Client client;
         private final KV entries;
@@ -133,14 +139,15 @@ final class EtcdServers implements Service {
             };
         }
 
+        /** Looks for a holder with a linearizable read, because etcd has no attempt that does not wait. */
         @Override
-        public void commit() throws ExecutionException, InterruptedException {
-            commitAsync().get();
-        }
-
-        @Override
-        public CompletableFuture<?> commitAsync() {
-            return entries.put(KEY, VALUE);
+        public boolean canTake(String name) throws ExecutionException, InterruptedException {
+            return entries.get(
+                                    bytes(name + "/"),
+                                    GetOption.builder().isPrefix(true).build())
+                            .get()
+                            .getCount()
+                    == 0;
         }
 
         @Override

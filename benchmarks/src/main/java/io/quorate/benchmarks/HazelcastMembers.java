@@ -28,42 +28,21 @@ import java.util.function.BooleanSupplier;
  */
 final class HazelcastMembers implements Service {
 
-    /** With the default of 100, a member refuses further writes, and their callers send them again after a pause. */
-    private static final int MOST_UNCOMMITTED = 10_000;
-
-    private final Map<Integer, Process> othersByPort = new LinkedHashMap<>();
-    private final List<HazelcastInstance> instances = new ArrayList<>();
-
-    private static final int ELECTION_MILLIS = 2_000;
-    private static final int ELECTION_MILLIS_IN_TESTS = 100;
-
     private static final int SECONDS_PER_DAY = 86_400;
 
-    private HazelcastMembers() {}
+    private final Map<Integer, Process> othersByPort = new LinkedHashMap<>();
+    private final HazelcastInstance instance;
 
     /** Starts three members in three processes. */
-    static Service inProcesses() throws Exception {
-        HazelcastMembers members = new HazelcastMembers();
+    HazelcastMembers() throws Exception {
         List<Integer> ports = FreePorts.find(3);
         for (int i = 1; i < 3; i++) {
-            members.othersByPort.put(
+            othersByPort.put(
                     ports.get(i),
                     Processes.java(HazelcastMembers.class, rotated(ports, i)).start());
         }
-        members.instances.add(start(ports, ports.size(), ELECTION_MILLIS));
-        members.moveLeaderAway();
-        return members;
-    }
-
-    /** Starts members in this process, as tests do. */
-    static Service inThisProcess(int count) throws IOException {
-        HazelcastMembers members = new HazelcastMembers();
-        List<Integer> ports = FreePorts.find(count);
-        for (int i = 0; i < count; i++) {
-            // A member would wait a second for the ports of those that have not started yet.
-            members.instances.add(start(rotated(ports.subList(0, i + 1), i), count, ELECTION_MILLIS_IN_TESTS));
-        }
-        return members;
+        instance = start(ports);
+        moveLeaderAway();
     }
 
     private static List<Integer> rotated(List<Integer> ports, int first) {
@@ -74,12 +53,12 @@ final class HazelcastMembers implements Service {
 
     /** Runs one member. The arguments are its own port and those of the others. */
     public static void main(String[] args) throws IOException {
-        start(List.of(args).stream().map(Integer::valueOf).toList(), args.length, ELECTION_MILLIS);
+        start(List.of(args).stream().map(Integer::valueOf).toList());
         Processes.awaitParent();
     }
 
-    /** Starts one of {@code size} members on the first port. It looks for the others on the remaining ports. */
-    private static HazelcastInstance start(List<Integer> ports, int size, int electionMillis) {
+    /** Starts a member on the first port. It looks for the others on the remaining ports. */
+    private static HazelcastInstance start(List<Integer> ports) {
         if (ForkJoinPool.getCommonPoolParallelism() < 2) {
             throw new IllegalStateException(
                     "Hazelcast would start a thread for each callback: start the JVM with a larger common pool, as .ci/bench does");
@@ -100,18 +79,12 @@ final class HazelcastMembers implements Service {
         join.getAutoDetectionConfig().setEnabled(false);
         join.getTcpIpConfig().setEnabled(true);
         ports.forEach(port -> join.getTcpIpConfig().addMember("127.0.0.1:" + port));
-        if (size > 1) {
-            config.getCPSubsystemConfig()
-                    .setCPMemberCount(size)
-                    .getRaftAlgorithmConfig()
-                    .setLeaderElectionTimeoutInMillis(electionMillis)
-                    .setUncommittedEntryCountToRejectNewAppends(MOST_UNCOMMITTED);
-        }
+        config.getCPSubsystemConfig().setCPMemberCount(ports.size());
         return Hazelcast.newHazelcastInstance(config);
     }
 
     private CPSubsystem subsystem() {
-        return instances.get(0).getCPSubsystem();
+        return instance.getCPSubsystem();
     }
 
     private void moveLeaderAway() throws Exception {
@@ -131,8 +104,7 @@ final class HazelcastMembers implements Service {
 
     @Override
     public boolean leaderServesClients() throws Exception {
-        return !othersByPort.isEmpty()
-                && raftNode().getLocalMember().equals(raftNode().getLeader());
+        return raftNode().getLocalMember().equals(raftNode().getLeader());
     }
 
     @Override
@@ -154,7 +126,7 @@ final class HazelcastMembers implements Service {
     }
 
     private RaftService raft() {
-        return ((HazelcastInstanceProxy) instances.get(0))
+        return ((HazelcastInstanceProxy) instance)
                 .getOriginal()
                 .node
                 .getNodeEngine()
@@ -167,7 +139,7 @@ final class HazelcastMembers implements Service {
 
     @Override
     public Client client(int number) {
-        CPSubsystem subsystem = instances.get(number % instances.size()).getCPSubsystem();
+        CPSubsystem subsystem = subsystem();
         IAtomicReference<byte[]> reference = subsystem.getAtomicReference("bench");
         byte[] value = new byte[Client.VALUE_SIZE];
         return new Client() {
@@ -185,12 +157,23 @@ final class HazelcastMembers implements Service {
             }
 
             @Override
-            public void commit() {
-                reference.set(value);
+            public boolean canTake(String name) {
+                var lock = subsystem.getLock(name);
+                // A thread owns the lock, so the rival is another thread.
+                return CompletableFuture.supplyAsync(
+                                () -> {
+                                    boolean isTaken = lock.tryLock();
+                                    if (isTaken) {
+                                        lock.unlock();
+                                    }
+                                    return isTaken;
+                                },
+                                ForkJoinPool.commonPool())
+                        .join();
             }
 
             @Override
-            public CompletableFuture<?> commitAsync() {
+            public CompletableFuture<?> write() {
                 return reference.setAsync(value).toCompletableFuture();
             }
 
@@ -201,6 +184,6 @@ final class HazelcastMembers implements Service {
 
     @Override
     public void close() {
-        instances.forEach(instance -> instance.getLifecycleService().terminate());
+        instance.getLifecycleService().terminate();
     }
 }

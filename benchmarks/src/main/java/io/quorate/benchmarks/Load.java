@@ -18,10 +18,10 @@ import org.HdrHistogram.ConcurrentHistogram;
 final class Load {
 
     private static final int DIGITS = 3;
-    private static final int EVERYDAY_LOCKS = 200;
+    private static final int EVERYDAY_LOCKS = 100;
     private static final long EVERYDAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int SETTLE_SECONDS = 3;
-    private static final int IDLE_SECONDS = 20;
+    private static final int IDLE_SECONDS = 10;
     private static final long REPEAT_MILLIS = 100;
     private static final long WATCHED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -60,7 +60,20 @@ final class Load {
                     .run();
             TimeUnit.NANOSECONDS.sleep(since + EVERYDAY_NANOS - System.nanoTime());
         }
-        Figure all = load.figure();
+        return load.medianTime();
+    }
+
+    /** Repeats a measurement that returns nanoseconds, at least three times, and returns the median. */
+    static Figure times(double seconds, Callable<Long> measurement) throws Exception {
+        Load load = new Load(seconds);
+        while (load.nanos.getTotalCount() < 3 || System.nanoTime() < load.end) {
+            load.nanos.recordValue(measurement.call());
+        }
+        return load.medianTime();
+    }
+
+    private Figure medianTime() {
+        Figure all = figure();
         return new Figure(all.median(), all.median(), all.high(), all.cpuMicros());
     }
 
@@ -197,7 +210,7 @@ final class Load {
 
     private static boolean isAcknowledged(Client client) throws InterruptedException {
         try {
-            client.commitAsync().get(REPEAT_MILLIS, TimeUnit.MILLISECONDS);
+            client.write().get(REPEAT_MILLIS, TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
             return false;

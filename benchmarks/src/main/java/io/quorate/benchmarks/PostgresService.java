@@ -1,66 +1,56 @@
 package io.quorate.benchmarks;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.Quorate;
+import io.quorate.postgres.PostgresBackend;
+import io.quorate.spi.Backend;
 import io.quorate.support.postgres.PostgresServer;
-import java.util.ArrayDeque;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.io.IOException;
 
 /** One PostgreSQL server with durable commits, whose clients use one of the libraries for locks. */
 final class PostgresService implements Service {
 
-    private final PostgresSubject library;
-    private final PostgresServer server = startServer();
+    /** Opens a client, which closes its pool. */
+    interface Library {
+        Client open(HikariDataSource pool) throws InterruptedException;
+    }
 
-    PostgresService(PostgresSubject library) {
+    private final Library library;
+    private final PostgresServer server = startServer();
+    private final int port;
+
+    /** Starts the server. If it {@code isFar}, each round trip takes a millisecond more. */
+    PostgresService(Library library, boolean isFar) throws IOException {
         this.library = library;
-        server.query(PostgresSubject.TABLES);
+        this.port = isFar ? Delay.before(server.port()) : server.port();
+        server.query(PostgresPeer.TABLES);
+    }
+
+    static Client quorate(HikariDataSource pool) throws InterruptedException {
+        Backend backend = PostgresBackend.create(pool);
+        return new QuorateClient(Quorate.open(backend), () -> {
+            backend.close();
+            pool.close();
+        });
     }
 
     /** Starts a server with PostgreSQL's defaults, where the server for tests differs from them. */
-    static PostgresServer startServer() {
+    private static PostgresServer startServer() {
         return PostgresServer.start(
                 "fsync = on",
                 "shared_buffers = 128MB",
                 "wal_writer_delay = 200ms",
                 "max_wal_size = 1GB",
                 "min_wal_size = 80MB",
-                "max_connections = 300");
+                "max_connections = 500");
     }
 
     @Override
     public Client client(int number) throws InterruptedException {
         HikariDataSource pool = new HikariDataSource();
-        pool.setDataSource(server.dataSource());
-        PostgresSubject.Locks locks = library.open(pool, new ArrayDeque<>());
-        return new Client() {
-            @Override
-            public Load.Operation lock(String name, BooleanSupplier whileHeld) {
-                return () -> {
-                    Runnable release = locks.acquire(name);
-                    try {
-                        return whileHeld.getAsBoolean();
-                    } finally {
-                        release.run();
-                    }
-                };
-            }
-
-            @Override
-            public void commit() {
-                commitAsync().join();
-            }
-
-            @Override
-            public CompletableFuture<?> commitAsync() {
-                throw new UnsupportedOperationException("no row needs it");
-            }
-
-            @Override
-            public void close() {
-                pool.close();
-            }
-        };
+        pool.setDataSource(PostgresServer.dataSource(port, PostgresServer.DATABASE, PostgresServer.USER));
+        pool.setMinimumIdle(0);
+        return library.open(pool);
     }
 
     @Override

@@ -4,24 +4,35 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.ConfigWatcher;
+import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.QueueView;
 import io.quorate.lock.DistributedLock;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 
-/** Quorate's recipes, on any backend. */
-record QuorateClient(Quorate quorate) implements Client {
+/**
+ * Quorate's recipes, on any backend.
+ *
+ * @param afterClose closes the resources on which the client was opened
+ */
+record QuorateClient(Quorate quorate, Runnable afterClose) implements Client {
 
     private static final Key KEY = Key.of("/bench");
     private static final Bytes VALUE = Bytes.of(new byte[VALUE_SIZE]);
     private static final Commit UPDATE = Commit.builder().update(KEY, VALUE).build();
-    private static final int PER_COMMIT = 100;
+
+    record Settings(int value) {}
 
     static Client of(Quorate quorate, int number) throws InterruptedException {
         if (number == 0) {
             quorate.commit(Commit.builder().create(KEY, VALUE).build());
         }
-        return new QuorateClient(quorate);
+        return new QuorateClient(quorate, () -> {});
     }
 
     @Override
@@ -36,28 +47,57 @@ record QuorateClient(Quorate quorate) implements Client {
     }
 
     @Override
-    public void commit() throws InterruptedException {
-        quorate.commit(UPDATE);
+    public boolean canTake(String name) throws InterruptedException {
+        Optional<LockLease> lease = quorate.lock(name).tryAcquire();
+        lease.ifPresent(LockLease::close);
+        return lease.isPresent();
     }
 
     @Override
-    public CompletableFuture<?> commitAsync() {
+    public CompletableFuture<?> write() {
         return quorate.commitAsync(UPDATE);
     }
 
     @Override
-    public void fill(int entries) throws InterruptedException {
-        for (int parent = 0; parent < entries / PER_COMMIT; parent++) {
-            Commit.Builder commit = Commit.builder();
-            for (int entry = 0; entry < PER_COMMIT; entry++) {
-                commit.create(Key.of("/parent-" + parent).child("entry-" + entry), VALUE);
+    public Candidate candidate() {
+        LeaderLatch latch = quorate.leaderLatch("bench");
+        latch.start();
+        return new Candidate() {
+            @Override
+            public int participants() throws InterruptedException {
+                QueueView view = latch.view();
+                return view.holders().size() + view.waiters().size();
             }
-            quorate.commit(commit.build());
-        }
+
+            @Override
+            public void awaitLeadership() throws InterruptedException {
+                latch.await();
+            }
+
+            @Override
+            public void close() {
+                latch.close();
+            }
+        };
+    }
+
+    @Override
+    public void watch(boolean isChecked, IntConsumer listener) {
+        ConfigWatcher.builder("bench", Settings.class)
+                .publishStatus(isChecked)
+                .start(quorate)
+                .onChange(change -> listener.accept(change.after().value().value()));
+    }
+
+    @Override
+    public void publish(boolean isChecked, int value) throws InterruptedException {
+        ConfigUpdate update = ConfigUpdate.create().set("value", Integer.toString(value));
+        quorate.configPublisher("bench").publish(isChecked ? update : update.force());
     }
 
     @Override
     public void close() {
         quorate.close();
+        afterClose.run();
     }
 }

@@ -5,7 +5,6 @@ import io.quorate.Quorate;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
-import io.quorate.spi.Backend;
 import io.quorate.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -71,11 +70,6 @@ final class QuorateMembers implements Service {
     @Override
     public Client client(int number) throws InterruptedException {
         return QuorateClient.of(Quorate.open(member.backend()), number);
-    }
-
-    @Override
-    public Backend backend() {
-        return member.backend();
     }
 
     @Override

@@ -67,7 +67,9 @@ final class Results {
     static String spread(double[] rounds) {
         DoubleSummaryStatistics all = Arrays.stream(rounds).summaryStatistics();
         String median = format(median(rounds));
-        return rounds.length < 2 ? median : median + " (" + format(all.getMin()) + " to " + format(all.getMax()) + ")";
+        return rounds.length < 2
+                ? median
+                : "**" + median + "** (" + format(all.getMin()) + "–" + format(all.getMax()) + ")";
     }
 
     /** Returns two significant digits or more; nothing if it is not a number. */

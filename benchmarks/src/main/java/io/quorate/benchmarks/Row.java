@@ -4,32 +4,23 @@ import java.util.Locale;
 
 /** A quantity that is measured. */
 enum Row {
-    EVERYDAY("fresh JVM, 20 new lock names a second, handle and acquire", "ms"),
-    IDLE("CPU time of the idle service and one client", "ms a second"),
-    LOAD_START("first 10 s of load, 8 threads", "cycles/s"),
-    LOAD_MIDDLE("next 20 s, 8 threads", "cycles/s"),
-    LOADED_8("next 15 s, 8 threads", "cycles/s"),
-    LOADED_64("next 15 s, 64 threads", "cycles/s"),
-    LOCK_1("own lock each, 1 thread", "cycles/s"),
-    LOCK_8("own lock each, 8 threads", "cycles/s"),
-    LOCK_64("own lock each, 64 threads", "cycles/s"),
-    HANDOVER_2("one lock, 2 clients", "hand-overs/s"),
+    LOCK_1("lock, 1 thread", "cycles/s"),
+    LOCK_8("lock, 8 threads", "cycles/s"),
+    LOCK_64("lock, 64 threads", "cycles/s"),
+    NAMES("new lock names, 8 clients", "cycles/s"),
     HANDOVER_16("one lock, 16 clients", "hand-overs/s"),
-    WRITE("writes, one after the other", "writes/s"),
-    WRITES("writes, 1,000 in flight", "writes/s"),
-    KILL("longest pause of a writer after SIGKILL of the leader", "ms"),
-    STARTS_1("a test suite's first ten starts, 1 member", "ms"),
-    STARTS_3("a test suite's first ten starts, 3 members", "ms"),
-    BREAKER_1("call through a closed circuit breaker, 1 thread", "ns"),
-    BREAKER_2("call through a closed circuit breaker, 2 threads", "ns"),
-    HEAP("heap for each of 100,000 entries of 100 bytes", "bytes"),
-    ENTRIES_1000("1 session, 1,000 entries", "writes/s"),
-    SESSIONS_1000("1,000 sessions, 1,000 entries", "writes/s"),
-    ENTRIES_MILLION("1 session, 998,000 entries", "writes/s"),
-    FORCE("append 100 bytes and force them to the disk", "times/s"),
-    ROUND_TRIP("100 bytes over TCP loopback and back", "times/s"),
-    REPLACE_1000("replace a value in three hash tables of 1,000 entries", "times/s"),
-    REPLACE_MILLION("replace a value in three hash tables of 998,000 entries", "times/s");
+    WRITES("1,000 in flight", "writes/s"),
+    ELECTION("close to next leader", "ms"),
+    PUBLISH("publish to 100 watchers", "ms"),
+    CHECKED_PUBLISH("checked publish to 100 watchers", "ms"),
+
+    // A fresh JVM measures the following rows, in this order.
+    EVERYDAY("fresh JVM, one acquisition", "ms"),
+    IDLE("idle CPU time", "ms a second"),
+    LOAD_START("fresh JVM, 8 threads", "cycles/s"),
+    KILL("pause after a leader's crash", "ms"),
+    STARTS("ten starts in a test", "ms"),
+    BREAKER("call through a breaker", "ns");
 
     private final String title;
     private final String unit;
@@ -56,14 +47,18 @@ enum Row {
         return unit.equals("cycles/s") || unit.equals("hand-overs/s");
     }
 
-    /** Returns whether a test suite's start is measured, with all members in its process. */
-    boolean isStart() {
-        return this == STARTS_1 || this == STARTS_3;
+    /** Returns the row that the peer runs for a comparison. No peer checks a configuration. */
+    Row ofPeer() {
+        return this == CHECKED_PUBLISH ? PUBLISH : this;
     }
 
-    /** Returns whether the row has a state of its own size, and therefore members of its own. */
-    boolean isGrowth() {
-        return this == ENTRIES_1000 || this == SESSIONS_1000 || this == ENTRIES_MILLION;
+    boolean needsFreshJvm() {
+        return compareTo(EVERYDAY) >= 0;
+    }
+
+    /** Returns whether each measurement opens its own clients, so that the warm-up leaves it out. */
+    boolean opensWatchers() {
+        return this == PUBLISH || this == CHECKED_PUBLISH;
     }
 
     /** Returns whether a larger figure is better. */

@@ -1,6 +1,5 @@
 package io.quorate.benchmarks;
 
-import io.quorate.spi.Backend;
 import java.io.IOException;
 
 /** A coordination service that runs. */
@@ -8,11 +7,6 @@ interface Service extends AutoCloseable {
 
     /** Opens a client with a session of its own. Client 0 creates what the others use. */
     Client client(int number) throws Exception;
-
-    /** Returns Quorate's backend, on which a row opens sessions itself. */
-    default Backend backend() {
-        throw new UnsupportedOperationException("it is no quorum of Quorate");
-    }
 
     /**
      * Returns whether a member that serves the clients has become the leader. That would save them a round trip, and

@@ -2,12 +2,9 @@ package io.quorate.benchmarks;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Scanner;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,18 +18,15 @@ final class Worker {
     static final String FIGURE = "figure ";
     static final String FAILED = "failed ";
 
-    private static final int MEMBERS = 3;
     private static final int STARTS = 10;
-    private static final int ENTRIES = 100_000;
     private static final int IN_FLIGHT = 1_000;
-    private static final int WRITES_TO_FILL_LOG = 100_000;
-    private static final int HEAP_SAMPLES = 20;
-    private static final int WRITING_SECONDS_BEFORE_KILL = 5;
+    private static final int FIRST_SECONDS = 10;
+    private static final int RELEASE_CHECKS = 20;
 
     private final Subject subject;
     private final List<Client> clients = new ArrayList<>();
     private @Nullable Service service;
-    private @Nullable Growth growth;
+    private final AtomicInteger names = new AtomicInteger();
 
     private Worker(Subject subject) {
         this.subject = subject;
@@ -48,6 +42,9 @@ final class Worker {
                 if (row.isRate() && worker.service != null && worker.service.leaderServesClients()) {
                     throw new IllegalStateException(
                             "a member that serves clients has become the leader: run the row again");
+                }
+                if (row.isLock()) {
+                    worker.checkReleases();
                 }
                 System.out.println(FIGURE + figure);
             }
@@ -72,41 +69,29 @@ final class Worker {
                 client(0);
                 yield Load.idle();
             }
-            case LOAD_START -> locks(8, 10);
-            case LOAD_MIDDLE -> locks(8, 20);
-            case LOADED_8 -> locks(8, 15);
-            case LOADED_64 -> locks(64, 15);
+            case LOAD_START -> locks(8, FIRST_SECONDS);
             case LOCK_1 -> locks(1, seconds);
             case LOCK_8 -> locks(8, seconds);
             case LOCK_64 -> locks(64, seconds);
-            case HANDOVER_2 -> handOvers(2, seconds);
+            case NAMES -> newNames(8, seconds);
             case HANDOVER_16 -> handOvers(16, seconds);
-            case WRITE -> writes(client(0), seconds);
-            case WRITES -> Load.inFlight(IN_FLIGHT, seconds, client(0)::commitAsync);
+            case WRITES -> Load.inFlight(IN_FLIGHT, seconds, client(0)::write);
+            case ELECTION -> Elections.measure(client(0), client(1), seconds);
+            case PUBLISH, CHECKED_PUBLISH ->
+                new Publications(client(0), row == Row.CHECKED_PUBLISH).measure(service(), seconds);
             case KILL -> {
-                Client writer = client(0);
-                writes(writer, WRITING_SECONDS_BEFORE_KILL);
-                yield Load.gap(writer, service().leader());
+                Load.inFlight(1, seconds, client(0)::write);
+                yield Load.gap(client(0), service().leader());
             }
-            case STARTS_1 -> starts(1);
-            case STARTS_3 -> starts(3);
-            case BREAKER_1 -> BreakerBenchmark.measure(subject, 1);
-            case BREAKER_2 -> BreakerBenchmark.measure(subject, 2);
-            case HEAP -> heap();
-            case ENTRIES_1000 -> growth(1, 1_000, seconds);
-            case SESSIONS_1000 -> growth(1_000, 1_000, seconds);
-            case ENTRIES_MILLION -> growth(1, 998_000, seconds);
-            case FORCE -> Machine.force(seconds);
-            case ROUND_TRIP -> Machine.roundTrip(seconds);
-            case REPLACE_1000 -> Machine.replace(1_000, seconds);
-            case REPLACE_MILLION -> Machine.replace(998_000, seconds);
+            case STARTS -> starts();
+            case BREAKER -> BreakerBenchmark.measure(subject);
         };
     }
 
     private Service service() throws Exception {
         Service running = service;
         if (running == null) {
-            running = subject.start(MEMBERS);
+            running = subject.start();
             service = running;
         }
         return running;
@@ -130,66 +115,45 @@ final class Worker {
         return Load.onThreads(competing, seconds, i -> client(i).lock("shared", () -> holder.getAndSet(i) != i));
     }
 
-    private static Figure writes(Client client, double seconds) throws Exception {
-        return Load.onThreads(1, seconds, i -> () -> {
-            client.commit();
-            return true;
+    /** Runs longer than the other rows, so that Quorate pays for its removal of empty queues every 2.5 seconds. */
+    private Figure newNames(int instances, double seconds) throws Exception {
+        return Load.onThreads(instances, 2.5 * seconds, i -> {
+            Client client = client(i);
+            return () ->
+                    client.lock("order-" + names.incrementAndGet(), () -> true).run();
         });
     }
 
-    private Figure growth(int sessions, int entries, double seconds) throws Exception {
-        if (growth == null) {
-            growth = new Growth(service().backend(), sessions, entries);
+    /** Fails unless another client finds a lock busy during a cycle, and free as soon as the cycle has returned. */
+    private void checkReleases() throws Exception {
+        Client rival = client(1);
+        Load.Operation cycle = client(0).lock("checked", () -> canTake(rival));
+        for (int i = 0; i < RELEASE_CHECKS; i++) {
+            if (cycle.run()) {
+                throw new IllegalStateException("another client could take a lock that was held");
+            }
+            if (!canTake(rival)) {
+                throw new IllegalStateException("a cycle has returned before its lock was free");
+            }
         }
-        return Load.inFlight(IN_FLIGHT, seconds, growth::write);
     }
 
-    private Figure starts(int members) throws Exception {
-        double[] millis = new double[STARTS];
+    private static boolean canTake(Client rival) {
+        try {
+            return rival.canTake("checked");
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private Figure starts() throws Exception {
+        long begin = System.nanoTime();
         for (int i = 0; i < STARTS; i++) {
-            long begin = System.nanoTime();
-            try (Service started = subject.start(members);
+            try (Service started = subject.start();
                     Client client = started.client(0)) {
                 client.lock("orders", () -> true).run();
             }
-            millis[i] = (System.nanoTime() - begin) / 1e6;
         }
-        double sum = Arrays.stream(millis).sum();
-        Arrays.sort(millis);
-        return new Figure(sum, millis[STARTS / 2], millis[STARTS - 1], Double.NaN);
-    }
-
-    private Figure heap() throws Exception {
-        service = subject == Subject.QUORATE_IN_PROCESS ? InProcess.durableQuorate() : subject.start(1);
-        Client client = client(0);
-        double before = usedHeap(client);
-        client.fill(ENTRIES);
-        return Figure.of((usedHeap(client) - before) / ENTRIES);
-    }
-
-    /**
-     * Returns the mean of many measurements with writes between them. A system may keep recent writes in memory and
-     * drop them again, so a single measurement would depend on its moment.
-     */
-    private static double usedHeap(Client client) throws InterruptedException {
-        write(client, WRITES_TO_FILL_LOG);
-        long sum = 0;
-        for (int i = 0; i < HEAP_SAMPLES; i++) {
-            write(client, WRITES_TO_FILL_LOG / HEAP_SAMPLES);
-            // A snapshot under way holds a second copy of the entries.
-            Processes.awaitIdle();
-            System.gc();
-            sum += Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
-        }
-        return (double) sum / HEAP_SAMPLES;
-    }
-
-    private static void write(Client client, int count) {
-        for (int i = 0; i < count / IN_FLIGHT; i++) {
-            CompletableFuture.allOf(Stream.generate(client::commitAsync)
-                            .limit(IN_FLIGHT)
-                            .toArray(CompletableFuture<?>[]::new))
-                    .join();
-        }
+        return Figure.of((System.nanoTime() - begin) / 1e6);
     }
 }

@@ -31,12 +31,7 @@ final class WorkerProcess implements AutoCloseable {
         this.subject = subject;
         this.rows = rows;
         this.onFailure = onFailure;
-        // Three members with a million entries each need a large heap if they share it.
-        boolean large = subject == Subject.QUORATE_IN_PROCESS && rows.get(0).isGrowth();
-        List<String> options = List.of(
-                "-D" + Processes.DIRECTORY + "=" + subject.id() + "-"
-                        + rows.get(0).id(),
-                large ? "-Xmx8g" : "-Xmx3g");
+        List<String> options = List.of("-D" + Processes.DIRECTORY + "=" + subject.id(), "-Xmx3g");
         this.process = Processes.java(options, Worker.class, List.of(subject)).start();
     }
 

@@ -29,9 +29,8 @@ final class ZooKeeperServers implements Service {
      * Starts the servers.
      *
      * @param curator whether the clients are Curator's
-     * @param far whether the clients are a millisecond away
      */
-    ZooKeeperServers(boolean curator, boolean far) throws Exception {
+    ZooKeeperServers(boolean curator) throws Exception {
         this.curator = curator;
         List<Integer> ports = FreePorts.find(3 * SIZE);
         for (int id = 1; id <= SIZE; id++) {
@@ -42,7 +41,7 @@ final class ZooKeeperServers implements Service {
         List<String> followers = new ArrayList<>();
         for (int port : ports.subList(0, SIZE)) {
             if (!firstLeader.equals(serversByPort.get(port))) {
-                followers.add(HOST + ":" + (far ? Delay.before(port) : port));
+                followers.add(HOST + ":" + port);
             }
         }
         connectString = String.join(",", followers);

@@ -1,0 +1,100 @@
+package io.quorate.benchmarks;
+
+import com.zaxxer.hikari.HikariDataSource;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * A client of another library for locks in PostgreSQL. It has a pool of its own, as an instance of an application has.
+ */
+record PostgresPeer(HikariDataSource pool, Locks locks) implements Client {
+
+    /** The tables of the peers, as their documentation gives them. */
+    static final String TABLES = """
+            create table shedlock (name varchar(64) primary key, lock_until timestamp not null,
+                locked_at timestamp not null, locked_by varchar(255) not null);
+            create table int_lock (lock_key char(36) not null, region varchar(100) not null, client_id char(36),
+                created_date timestamp not null, expired_after timestamp not null, primary key (lock_key, region))""";
+
+    /** The locks of one client. */
+    interface Locks {
+        /** Acquires a lock, and returns the action that releases it on the same thread; empty if it is busy. */
+        Optional<AutoCloseable> acquire(String name, boolean waits) throws SQLException;
+    }
+
+    /** Uses the database's time, as ShedLock's documentation recommends. ShedLock never waits. */
+    static Client shedLock(HikariDataSource pool) {
+        LockProvider provider = new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
+                .withJdbcTemplate(new JdbcTemplate(pool))
+                .usingDbTime()
+                .build());
+        return new PostgresPeer(
+                pool,
+                (name, waits) -> provider.lock(
+                                new LockConfiguration(Instant.now(), name, Duration.ofMinutes(1), Duration.ZERO))
+                        .map(lock -> lock::unlock));
+    }
+
+    /** Uses PostgreSQL's own locks, on a hash of the name. A holder keeps a connection until its release. */
+    static Client advisory(HikariDataSource pool) {
+        return new PostgresPeer(pool, (name, waits) -> {
+            Connection connection = pool.getConnection();
+            if (call(connection, waits ? "pg_advisory_lock" : "pg_try_advisory_lock", name)
+                    .equals("f")) {
+                connection.close();
+                return Optional.empty();
+            }
+            return Optional.of(() -> {
+                try (connection) {
+                    call(connection, "pg_advisory_unlock", name);
+                }
+            });
+        });
+    }
+
+    private static String call(Connection connection, String function, String name) throws SQLException {
+        try (PreparedStatement statement =
+                connection.prepareStatement("select " + function + "(hashtextextended(?, 0))")) {
+            statement.setString(1, name);
+            ResultSet result = statement.executeQuery();
+            result.next();
+            return result.getString(1);
+        }
+    }
+
+    @Override
+    public Load.Operation lock(String name, BooleanSupplier whileHeld) {
+        return () -> {
+            AutoCloseable release = locks.acquire(name, true).orElseThrow();
+            try {
+                return whileHeld.getAsBoolean();
+            } finally {
+                release.close();
+            }
+        };
+    }
+
+    @Override
+    public boolean canTake(String name) throws Exception {
+        Optional<AutoCloseable> release = locks.acquire(name, false);
+        if (release.isPresent()) {
+            release.get().close();
+        }
+        return release.isPresent();
+    }
+
+    @Override
+    public void close() {
+        pool.close();
+    }
+}
