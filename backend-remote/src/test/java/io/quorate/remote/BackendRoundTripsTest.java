@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -201,6 +202,56 @@ class BackendRoundTripsTest {
     void ticketIsReleasedInOneRoundTrip() throws Exception {
         Ticket ticket = fixture.await(session.enqueue(QUEUE, "x", null));
         assertCost(cost(() -> session.dequeue(ticket)), 1, 1);
+    }
+
+    private List<Ticket> threeTickets() {
+        return Stream.generate(() -> fixture.await(session.enqueue(QUEUE, "x", null)))
+                .limit(3)
+                .toList();
+    }
+
+    private CompletableFuture<Void> releaseTogether(List<Ticket> tickets) {
+        return CompletableFuture.supplyAsync(
+                        () -> tickets.stream().map(session::dequeue).toArray(CompletableFuture<?>[]::new),
+                        session.eventLoop())
+                .thenCompose(CompletableFuture::allOf);
+    }
+
+    private List<Key> queue() {
+        return fixture.await(session.list(QUEUE, Listing.Content.KEYS, Read.LATEST))
+                .keys();
+    }
+
+    @Test
+    void simultaneousReleasesShareOneWrite() throws Exception {
+        List<Ticket> tickets = threeTickets();
+
+        assertCost(cost(() -> releaseTogether(tickets)), 1, 1);
+        assertThat(queue()).isEmpty();
+    }
+
+    @Test
+    void evictedTicketDoesNotPreventTheOtherReleases() {
+        List<Ticket> tickets = threeTickets();
+        fixture.await(
+                other().commit(Commit.builder().delete(tickets.get(1).key()).build()));
+
+        fixture.await(releaseTogether(tickets));
+        assertThat(queue()).isEmpty();
+    }
+
+    @Test
+    void busySessionReleasesWithoutAnotherWrite() {
+        Ticket ticket = fixture.await(session.enqueue(QUEUE, "x", null));
+
+        fixture.await(CompletableFuture.supplyAsync(
+                        () -> {
+                            Stream.of("a", "b", "c").forEach(name -> session.get(Key.of(name), Read.ANY));
+                            return session.dequeue(ticket);
+                        },
+                        session.eventLoop())
+                .thenCompose(released -> released));
+        assertThat(queue()).isEmpty();
     }
 
     @Test

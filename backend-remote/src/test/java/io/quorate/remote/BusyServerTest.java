@@ -8,9 +8,11 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
@@ -23,8 +25,10 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.server.Request;
@@ -55,6 +59,8 @@ final class BusyServerTest {
         /** The number of renewals that it will refuse as too busy. */
         private final AtomicInteger throttledRenewals = new AtomicInteger();
 
+        private final AtomicInteger throttledTransactions = new AtomicInteger();
+
         private volatile boolean refusesWatches;
 
         BusyServer(File directory) throws IOException {
@@ -68,6 +74,8 @@ final class BusyServerTest {
             if (setsWatches && refusesWatches) {
                 request.setException(new KeeperException.UnimplementedException());
             } else if ((setsWatches || removesWatches) && take(throttled)) {
+                request.setIsThrottled(true);
+            } else if (request.type == OpCode.multi && take(throttledTransactions)) {
                 request.setIsThrottled(true);
             } else if (request.type == OpCode.setData && take(throttledRenewals)) {
                 request.setIsThrottled(true);
@@ -159,6 +167,23 @@ final class BusyServerTest {
         enqueue();
 
         await().until(() -> recorder.changes() == before + 1);
+    }
+
+    @Test
+    void releasesInARefusedTransactionAreSentAgain() {
+        List<Ticket> tickets = Stream.generate(() -> await(session.enqueue(KEY, "x", null)))
+                .limit(3)
+                .toList();
+        server.throttledTransactions.set(1);
+
+        await(CompletableFuture.supplyAsync(
+                        () -> tickets.stream().map(session::dequeue).toArray(CompletableFuture<?>[]::new),
+                        session.eventLoop())
+                .thenCompose(CompletableFuture::allOf));
+
+        assertThat(server.throttledTransactions).hasValue(0);
+        assertThat(await(other.list(KEY, Listing.Content.KEYS, Read.LATEST)).keys())
+                .isEmpty();
     }
 
     @Test

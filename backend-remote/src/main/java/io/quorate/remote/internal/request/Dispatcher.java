@@ -134,6 +134,11 @@ public final class Dispatcher {
         return unfinished == 0;
     }
 
+    /** Returns the number of open operations, without those that last as long as the session. */
+    int unfinished() {
+        return unfinished;
+    }
+
     /** Sets the action to run each time that the dispatcher becomes idle. */
     public void whenIdle(Runnable action) {
         whenIdle = action;

@@ -1,6 +1,7 @@
 package io.quorate.remote.internal.request;
 
 import io.quorate.spi.kit.SessionEventLoop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,11 +10,16 @@ import java.util.Set;
 /**
  * Removals of tickets that are ready to be sent.
  *
- * <p>ZooKeeper forces each transaction to its disks. A client that releases a lock and acquires one again therefore
- * sends both in one transaction: the next write takes the removals with it. They never wait for a write that may not
- * come, but leave as soon as the event loop has run the tasks that it already had. Confined to the event loop.
+ * <p>Each transaction costs ZooKeeper much more than an operation within it. So the session's next write takes the
+ * removals with it. On a busy session, they wait for that write for a millisecond at most. Otherwise they leave
+ * together, as soon as the event loop has run the tasks that it already had. Confined to the event loop.
  */
 public final class Removals {
+
+    /** With so many other operations open, a write will probably follow. A removal would queue behind them anyway. */
+    private static final int BUSY_OPERATIONS = 3;
+
+    private static final Duration LINGER = Duration.ofMillis(1);
 
     private final SessionEventLoop eventLoop;
     private final Dispatcher dispatcher;
@@ -24,12 +30,19 @@ public final class Removals {
         this.dispatcher = dispatcher;
     }
 
-    /** Adds a removal, which {@link #take} returns or {@link TicketRemoval#sendAlone} sends. */
+    /** Adds a removal, which {@link #take} returns or {@link #send} sends. */
     void add(TicketRemoval removal) {
-        if (ready.isEmpty()) {
-            eventLoop.post(this::send);
-        }
         ready.add(removal);
+        Runnable sendUnlessTaken = () -> {
+            if (ready.contains(removal)) {
+                send();
+            }
+        };
+        if (dispatcher.unfinished() - ready.size() >= BUSY_OPERATIONS) {
+            eventLoop.schedule(sendUnlessTaken, LINGER);
+        } else {
+            eventLoop.post(sendUnlessTaken);
+        }
     }
 
     /**
@@ -50,12 +63,16 @@ public final class Removals {
         return taken;
     }
 
-    /** Sends each removal by itself, for a request that has to follow them. */
+    /** Sends the removals now, in as few transactions as possible. A later request follows them. */
     public void send() {
-        List<TicketRemoval> rest = take(Long.MAX_VALUE);
-        if (dispatcher.isConnected()) {
-            // Otherwise they are added again after the reconnection.
-            rest.forEach(TicketRemoval::sendAlone);
+        if (!dispatcher.isConnected()) {
+            // They are added again after the reconnection.
+            ready.clear();
+        }
+        while (!ready.isEmpty()) {
+            TicketRemoval first = ready.iterator().next();
+            ready.remove(first);
+            first.sendWithOthers();
         }
     }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.slf4j.Logger;
@@ -30,6 +31,9 @@ public final class TicketRemoval extends PendingOperation {
     private final String path;
     private final OperationFuture<Void> result;
 
+    /** The other removals in the last transaction that this one has sent, until its reply. */
+    private List<TicketRemoval> others = List.of();
+
     public TicketRemoval(SessionContext context, String path) {
         this.context = context;
         this.path = path;
@@ -47,6 +51,8 @@ public final class TicketRemoval extends PendingOperation {
 
     @Override
     public void send() {
+        // After a reconnection, the dispatcher sends each of them again.
+        others = List.of();
         List<PendingOperation> ahead = context.dispatcher().ahead(this);
         if (!Dispatcher.mayFollow(this, ahead, true)) {
             return;
@@ -59,8 +65,34 @@ public final class TicketRemoval extends PendingOperation {
         }
     }
 
+    /** Sends one transaction for this removal and the others that are ready. */
+    void sendWithOthers() {
+        if (done) {
+            return;
+        }
+        others = context.removals().take(context.maxRequestBytes() / 2 - Requests.size(path, 0));
+        if (others.isEmpty()) {
+            sendAlone();
+            return;
+        }
+        List<TicketRemoval> all =
+                Stream.concat(Stream.of(this), others.stream()).toList();
+        context.requests()
+                .multi(this, all.stream().map(each -> Op.delete(each.path, -1)).toList(), (code, results) -> {
+                    others = List.of();
+                    boolean committed = !results.isEmpty() && Replies.firstFailure(results) < 0;
+                    all.forEach(each -> each.answered(committed));
+                });
+        all.forEach(context.dispatcher()::decisive);
+    }
+
+    @Override
+    public void throttled() {
+        others.forEach(each -> each.answered(false));
+    }
+
     /** Sends a request of its own. */
-    void sendAlone() {
+    private void sendAlone() {
         if (!done) {
             context.requests().delete(this, path, this::answered);
             context.dispatcher().decisive(this);
