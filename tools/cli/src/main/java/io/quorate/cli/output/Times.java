@@ -1,36 +1,37 @@
 package io.quorate.cli.output;
 
+import io.quorate.internal.Durations;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
 /** Reads times such as {@code 30s}, and writes them for people. */
 public final class Times {
 
-    private static final Pattern TIME = Pattern.compile("(\\d{1,9})(ms|s|m|h)?");
-
     private static final DateTimeFormatter LOCAL = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
 
     private Times() {}
 
+    /** Reads a duration that is not negative. A bare number counts seconds. */
     public static Duration parse(String text) {
-        Matcher matcher = TIME.matcher(text);
-        if (!matcher.matches()) {
-            throw new TypeConversionException("'" + text + "' is not a duration; write 500ms, 30s, 5m or 2h");
+        Duration duration;
+        try {
+            duration = Durations.parse(text.matches("\\d+") ? text + "s" : text);
+        } catch (DateTimeException | ArithmeticException e) {
+            throw notADuration(text);
         }
-        long number = Long.parseLong(matcher.group(1));
-        String unit = matcher.group(2) == null ? "s" : matcher.group(2);
-        return switch (unit) {
-            case "ms" -> Duration.ofMillis(number);
-            case "m" -> Duration.ofMinutes(number);
-            case "h" -> Duration.ofHours(number);
-            default -> Duration.ofSeconds(number);
-        };
+        if (duration.isNegative()) {
+            throw notADuration(text);
+        }
+        return Durations.capped(duration);
+    }
+
+    private static TypeConversionException notADuration(String text) {
+        return new TypeConversionException("'" + text + "' is not a duration; write 500ms, 30s, 5m, 2h or 7d");
     }
 
     /**
