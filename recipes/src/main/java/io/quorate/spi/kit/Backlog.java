@@ -184,8 +184,9 @@ final class Backlog {
                 loading.watch().load(reply.revision(), read.next());
             }
         }
-        sent.clear();
         results.forEach(Runnable::run);
+        // Last, so that end() finds the remaining requests if a result throws.
+        sent.clear();
     }
 
     /** Ends all watches and fails all requests. The outcome of a commit that was sent is unknown. */

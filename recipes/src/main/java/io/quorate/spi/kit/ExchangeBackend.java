@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * exchange for the store's {@linkplain Exchange#maintenance() maintenance}, an empty one if it is idle. It refuses
  * further operations with {@link BackendUnavailableException.Reason#OVERLOADED} while 10,000 are waiting.
  *
- * <p>Each session has two threads: its event loop, and one that waits for the store. Thread-safe.
+ * <p>Each session has two threads: its event loop, and one that waits for the store. If it cannot process a reply, it
+ * expires. Thread-safe.
  */
 @ForAuthors
 public abstract class ExchangeBackend implements Backend {
@@ -84,8 +85,8 @@ public abstract class ExchangeBackend implements Backend {
     /** The attempt to open one session. */
     private final class Opening {
         private final SessionOptions options;
-        private final SessionEventLoop eventLoop = new SessionEventLoop(ticker);
-        private final SessionEventLoop io = new SessionEventLoop(ticker);
+        private final SessionEventLoop eventLoop = new SessionEventLoop(ticker, this::onBroken);
+        private final SessionEventLoop io = new SessionEventLoop(ticker, e -> eventLoop.post(() -> onBroken(e)));
         private final CompletableFuture<Session> result = new CompletableFuture<>();
 
         /** Confined to the event loop. */
@@ -97,16 +98,21 @@ public abstract class ExchangeBackend implements Backend {
 
         void connect(UnaryOperator<StoreConnection> wrapper) {
             long sentNanos = ticker.nanos();
-            try {
-                StoreConnection connection =
-                        wrapper.apply(ExchangeBackend.this.connect(options, () -> eventLoop.post(this::onNews)));
-                io.rename("quorate-io-" + connection.id());
-                eventLoop.execute(() -> opened(connection, sentNanos));
-            } catch (Throwable e) {
-                QuorateException failure = e instanceof QuorateException known
-                        ? known
-                        : new BackendUnavailableException("no session could be opened: " + e, e);
-                eventLoop.execute(() -> result.completeExceptionally(failure));
+            StoreConnection connection =
+                    wrapper.apply(ExchangeBackend.this.connect(options, () -> eventLoop.post(this::onNews)));
+            io.rename("quorate-io-" + connection.id());
+            eventLoop.execute(() -> opened(connection, sentNanos));
+        }
+
+        /** Called on the event loop when a task of either thread has thrown. */
+        private void onBroken(Throwable cause) {
+            result.completeExceptionally(
+                    cause instanceof QuorateException known
+                            ? known
+                            : new BackendUnavailableException("no session could be opened: " + cause, cause));
+            if (session != null) {
+                session.onBroken(cause);
+            } else {
                 eventLoop.terminate();
                 io.terminate();
             }

@@ -158,7 +158,7 @@ final class ExchangeSession implements Session {
 
     @Override
     public EventLoop eventLoop() {
-        return eventLoop;
+        return eventLoop.forCallers();
     }
 
     @Override
@@ -435,7 +435,22 @@ final class ExchangeSession implements Session {
         }
         // Published first, because the store passes the session's locks to others before it answers.
         lifecycle.publish(SessionState.CLOSED);
-        Runnable finish = () -> end(SessionState.CLOSED, new SessionClosedException(id));
+        removeFromStore(() -> end(SessionState.CLOSED, new SessionClosedException(id)));
+    }
+
+    /** Ends the session after one of its own tasks has stopped halfway, because it may have missed a reply. */
+    void onBroken(Throwable cause) {
+        if (state().isTerminal()) {
+            end(state(), requireNonNull(lifecycle.refusal()));
+        } else {
+            SessionExpiredException expired = new SessionExpiredException(id);
+            lifecycle.publish(SessionState.EXPIRED, () -> backlog.end(expired));
+            removeFromStore(() -> end(SessionState.EXPIRED, expired));
+        }
+        log.error("Session {} ends: it could not handle a request or a reply", id, cause);
+    }
+
+    private void removeFromStore(Runnable finish) {
         eventLoop.schedule(finish, closeTimeout.dividedBy(2));
         io.post(() -> {
             try {
