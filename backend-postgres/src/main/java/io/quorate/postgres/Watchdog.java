@@ -70,7 +70,7 @@ final class Watchdog {
         }
     }
 
-    /** Makes a blocked call fail. It does not block. */
+    /** Makes a blocked call fail. It does not block, unless it has warned that it cannot reach the socket. */
     void closeSocket() {
         try {
             // By default, closing a TLS socket waits for a blocked write and for the peer. The driver has no getter.
@@ -79,8 +79,13 @@ final class Watchdog {
             Socket socket = ((PGStream) stream.get(driver)).getSocket();
             socket.setSoLinger(true, 0);
             socket.setSoTimeout(1);
-        } catch (IOException | ReflectiveOperationException | RuntimeException e) {
-            log.debug("A socket is closed with its own settings: {}", e.toString());
+        } catch (IOException e) {
+            log.debug("The socket is closed already: {}", e.toString());
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            log.warn(
+                    "Cannot reach the socket of this PostgreSQL driver, so closing a stalled TLS connection may block."
+                            + " Use the driver version that Quorate declares: {}",
+                    e.toString());
         }
         driver.abort();
     }
