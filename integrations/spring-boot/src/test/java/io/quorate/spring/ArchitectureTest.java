@@ -12,13 +12,6 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     }
 
     @Override
-    protected Set<String> sleepers() {
-        return Set.of(
-                // The start of the application polls its elections.
-                "io.quorate.spring.internal.annotations.RecipeLifecycle");
-    }
-
-    @Override
     protected Set<String> allowedPackages() {
         return Set.of(
                 "io.micrometer.core.instrument..",

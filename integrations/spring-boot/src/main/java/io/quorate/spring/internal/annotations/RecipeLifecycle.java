@@ -3,12 +3,16 @@ package io.quorate.spring.internal.annotations;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Quorate;
+import io.quorate.SessionId;
+import io.quorate.Watcher;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderElection;
+import io.quorate.lease.Contender;
 import io.quorate.recipe.CompetingRecipe;
+import io.quorate.spi.Session;
 import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.internal.calls.LeaderOnlyWork;
 import io.quorate.spring.internal.client.QuorateProperties;
@@ -26,7 +30,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -50,8 +53,6 @@ public final class RecipeLifecycle
 
     /** How long an interrupted {@link LeaderOnly} method may take to end before another instance leads. */
     private static final Duration LEADER_ONLY_TIMEOUT = Duration.ofSeconds(5);
-
-    private static final Duration ELECTION_POLL = Duration.ofMillis(5);
 
     private final Quorate quorate;
     private final ConfigurableListableBeanFactory beans;
@@ -165,14 +166,35 @@ public final class RecipeLifecycle
 
     /** Waits until this instance leads or follows, because {@code @Scheduled} makes its first calls right away. */
     private void awaitElections(Map<LeaderOnlyWork, Candidate> undecided) {
-        long polls = quorate.context().openSession() == null || isBroken
-                ? 0
-                : TimeUnit.NANOSECONDS.convert(quorate.context().operationTimeout()) / ELECTION_POLL.toNanos();
-        for (long poll = 0; poll < polls && !undecided.isEmpty(); poll++) {
-            LockSupport.parkNanos(ELECTION_POLL.toNanos());
-            undecided
-                    .entrySet()
-                    .removeIf(each -> each.getKey().leads() || each.getValue().isWaiting());
+        Session session = quorate.context().openSession();
+        if (session == null || isBroken) {
+            return;
+        }
+        List<CompletableFuture<?>> decisions = new ArrayList<>();
+        undecided.forEach((work, candidate) -> decisions.add(whenDecided(work, candidate, session.id())));
+        awaitAll(decisions, quorate.context().operationTimeout());
+        decisions.forEach(decision -> decision.cancel(false));
+    }
+
+    /** Watches the leader until the returned future completes or is cancelled. */
+    private CompletableFuture<?> whenDecided(LeaderOnlyWork work, Candidate candidate, SessionId own) {
+        Watcher<Optional<Contender>> watcher = Candidate.watchLeader(quorate, candidate.name());
+        // A candidate may also wait behind another one of its own client.
+        CompletableFuture<?> follows = watcher.awaitAsync(leader -> candidate.isWaiting()
+                || (leader.isPresent() && !leader.get().session().equals(own)));
+        CompletableFuture<?> decided = CompletableFuture.anyOf(work.whenLeading(), follows);
+        decided.whenComplete((done, failure) -> watcher.close());
+        return decided;
+    }
+
+    private static void awaitAll(List<CompletableFuture<?>> futures, Duration atMost) {
+        try {
+            CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
+                    .get(TimeUnit.NANOSECONDS.convert(atMost), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // The startup or the shutdown continues.
         }
     }
 
@@ -230,14 +252,8 @@ public final class RecipeLifecycle
     private void endLeaderOnlyWork() {
         List<CompletableFuture<?>> drained = new ArrayList<>();
         elections.forEach((work, election) -> drained.add(work.drain().thenRun(election::closeAsync)));
-        try {
-            CompletableFuture.allOf(drained.toArray(CompletableFuture<?>[]::new))
-                    .get(TimeUnit.NANOSECONDS.convert(leaderOnlyGrace), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            // Closing an election interrupts its methods.
-        }
+        awaitAll(drained, leaderOnlyGrace);
+        // Closing an election interrupts its methods.
         elections.values().forEach(Candidate::closeAsync);
         elections.values().forEach(Candidate::close);
         elections.clear();

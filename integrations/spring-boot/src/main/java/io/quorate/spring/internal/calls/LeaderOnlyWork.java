@@ -1,5 +1,7 @@
 package io.quorate.spring.internal.calls;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
 import java.lang.reflect.Method;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +59,9 @@ public final class LeaderOnlyWork {
     /** Completes when no method runs any more; null unless the application shuts down. */
     private @Nullable CompletableFuture<Void> drained;
 
+    /** Completes when the next term has begun. */
+    private final AtomicReference<CompletableFuture<Void>> nextTerm = new AtomicReference<>(new CompletableFuture<>());
+
     /** Registers a method. This instance steps down only if all registered methods fail. */
     public void add(Method method) {
         locked(() -> failures.putIfAbsent(method, 0));
@@ -80,6 +86,7 @@ public final class LeaderOnlyWork {
             failures.replaceAll((method, count) -> 0);
         });
         begun.leadership.onStop(() -> interruptAll(begun));
+        requireNonNull(nextTerm.getAndSet(new CompletableFuture<>())).complete(null);
         return begun.ended;
     }
 
@@ -111,6 +118,12 @@ public final class LeaderOnlyWork {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Returns a future that completes once this instance leads and the methods may run. */
+    public CompletableFuture<Void> whenLeading() {
+        CompletableFuture<Void> next = requireNonNull(nextTerm.get());
+        return leads() ? CompletableFuture.completedFuture(null) : next.copy();
     }
 
     public void resume() {

@@ -149,6 +149,21 @@ final class AnnotatedBeansTest {
     }
 
     @Test
+    void startEndsBehindALeaderOfTheSameClient() throws InterruptedException {
+        // A start that missed the decision would wait for this timeout.
+        application.with("quorate.operation-timeout", "1h").registerBean(Reminder.class);
+        application.started().stop();
+        try (LeaderLatch rival = application.quorate().leaderLatch("a")) {
+            rival.start();
+            rival.await(BareApplication.LIMIT);
+
+            application.start();
+
+            application.getBean(Reminder.class).run(Assertions::fail);
+        }
+    }
+
+    @Test
     void jobIsReplacedOnlyIfItsPropertiesChange() {
         application.registerBean("late", Report.class);
         AnnotatedMethods methods = application.started().getBean(AnnotatedMethods.class);
