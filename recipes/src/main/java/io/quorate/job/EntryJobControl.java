@@ -35,7 +35,10 @@ import java.util.function.UnaryOperator;
  */
 final class EntryJobControl implements JobControl {
 
-    /** How long a change waits for the entry of a job that another client may just have started. */
+    /**
+     * How long a change waits for the entry of a job that another client may just have started.
+     * {@link ScheduledJob#start} does not block, so it returns before any entry can exist.
+     */
     private static final Duration START_DELAY = Duration.ofSeconds(1);
 
     private final RecipeContext context;
@@ -172,7 +175,7 @@ final class EntryJobControl implements JobControl {
     private CompletableFuture<JobRecord> store(UnaryOperator<JobRecord> change) {
         CompletableFuture<JobRecord> result = new CompletableFuture<>();
         attempt(change, result)
-                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof IllegalArgumentException
+                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof UnknownJobException
                         ? startDelay().thenCompose(over -> result.isDone() ? result : attempt(change, result))
                         : CompletableFuture.failedFuture(failure))
                 .thenAccept(result::complete)
@@ -209,8 +212,7 @@ final class EntryJobControl implements JobControl {
     private JobRecord recordOf(Optional<Entry> entry) {
         Optional<JobRecord> stored = entry.flatMap(JobRecord::of);
         if (stored.isEmpty() && !mayCreateEntry.getAsBoolean()) {
-            throw new IllegalArgumentException(printable(
-                    "no instance has ever started a job '" + name + "', or none was eligible yet; check the name"));
+            throw new UnknownJobException(name);
         }
         return stored.orElseGet(JobRecord::notBegun);
     }
@@ -230,5 +232,16 @@ final class EntryJobControl implements JobControl {
     @Override
     public String toString() {
         return printable("scheduled job '" + name + "'");
+    }
+
+    /** The job has no entry, and this client has not started it. */
+    private static final class UnknownJobException extends IllegalArgumentException {
+
+        private static final long serialVersionUID = 1L;
+
+        UnknownJobException(String name) {
+            super(printable(
+                    "no instance has ever started a job '" + name + "', or none was eligible yet; check the name"));
+        }
     }
 }
