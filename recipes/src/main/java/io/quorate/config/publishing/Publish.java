@@ -115,16 +115,19 @@ final class Publish {
                 && failed.key().equals(store.keys().root());
     }
 
+    /** The published content, and the content to which the update applies. */
+    private record Contents(Content published, Content base) {}
+
     private CompletableFuture<Attempt> read() {
         CompletableFuture<List<InstanceEntry>> instances = store.instances();
         CompletableFuture<List<Key>> revisions = store.revisionKeys();
         return store.read(tree -> {
             CompletableFuture<Content> published = published(tree);
             return published
-                    // The Difference only serves as a pair.
-                    .thenCombine(base(tree, published), Difference::new)
+                    .thenCombine(base(tree, published), Contents::new)
                     .thenCompose(read -> instances.thenCombine(
-                            revisions, (running, kept) -> new Attempt(tree, read.from(), read.to(), running, kept)));
+                            revisions,
+                            (running, kept) -> new Attempt(tree, read.published(), read.base(), running, kept)));
         });
     }
 

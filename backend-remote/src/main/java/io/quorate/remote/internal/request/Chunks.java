@@ -15,23 +15,28 @@ public final class Chunks {
     /** The most nodes in one request. */
     public static final int MOST = 512;
 
-    private static final int LEAST = 64;
+    /** The nodes that one request may always have, so that one large value does not cost many round trips. */
+    private static final int MIN_NODES = 64;
 
-    private static final int REPLY_GOAL = 4 * 1024 * 1024;
+    /** An allowance for the header and the metadata of one node in a reply. */
+    private static final int NODE_OVERHEAD_BYTES = 256;
 
-    private static final int REQUEST_GOAL = 400_000;
+    private static final int REPLY_GOAL_BYTES = 4 * 1024 * 1024;
+
+    /** Well below the 1 MiB that a server accepts by default. */
+    private static final int REQUEST_GOAL_BYTES = 400_000;
 
     private Chunks() {}
 
     /** Returns the number of nodes for one request, given the size of the largest value seen so far. */
     static int count(int largestValue) {
-        return Math.max(LEAST, Math.min(MOST, REPLY_GOAL / (largestValue + 256)));
+        return Math.max(MIN_NODES, Math.min(MOST, REPLY_GOAL_BYTES / (largestValue + NODE_OVERHEAD_BYTES)));
     }
 
     /** Splits paths into lists that fit into one request each. */
     public static List<List<String>> of(
             List<String> paths, int largestValue, boolean withChildren, int maxRequestBytes) {
-        int goal = Math.min(REQUEST_GOAL, maxRequestBytes);
+        int goal = Math.min(REQUEST_GOAL_BYTES, maxRequestBytes);
         List<List<String>> chunks = new ArrayList<>();
         List<String> chunk = new ArrayList<>();
         int bytes = 0;

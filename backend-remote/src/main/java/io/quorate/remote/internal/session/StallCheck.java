@@ -30,7 +30,7 @@ final class StallCheck {
 
     private final SessionContext context;
     private final Connection connection;
-    private final long timeoutNanos;
+    private final TokenBucket probes;
     private final Duration replyTimeout;
     private @Nullable Subscription timer;
     private @Nullable Subscription probe;
@@ -38,16 +38,12 @@ final class StallCheck {
     /** The session's count of replies when the present wait began. The server is silent while the count stays. */
     private long repliesSeen;
 
-    /** The earliest time of the next probe, in the ticker's nanoseconds. */
-    private long nextProbeAt;
-
     StallCheck(SessionContext context, Connection connection, Duration sessionTimeout) {
         this.context = context;
         this.connection = connection;
-        this.timeoutNanos = sessionTimeout.toNanos();
+        this.probes = new TokenBucket(BURST, sessionTimeout, context.ticker());
         Duration share = sessionTimeout.dividedBy(15);
         this.replyTimeout = share.compareTo(MIN_REPLY_TIMEOUT) > 0 ? share : MIN_REPLY_TIMEOUT;
-        this.nextProbeAt = earliestCredit();
     }
 
     /** Called when a renewal is due. Begins to wait for a reply, unless the previous wait continues. */
@@ -83,17 +79,11 @@ final class StallCheck {
         if (!isSilent()) {
             // The server works through earlier requests.
             watch();
-        } else if (context.ticker().nanos() - nextProbeAt >= 0) {
-            nextProbeAt = (nextProbeAt - earliestCredit() > 0 ? nextProbeAt : earliestCredit()) + timeoutNanos;
+        } else if (probes.tryTake()) {
             long epoch = context.dispatcher().epoch();
             long replies = repliesSeen;
             probe = connection.probe(() -> context.eventLoop().post(() -> leaveUnlessAnswered(epoch, replies)));
         }
-    }
-
-    /** Each probe adds a timeout to {@link #nextProbeAt}. Starting this far back allows {@link #BURST} in a row. */
-    private long earliestCredit() {
-        return context.ticker().nanos() - (BURST - 1) * timeoutNanos;
     }
 
     /** Called when the probe has succeeded. A changed epoch means that the connection has ended in the meantime. */
