@@ -1,39 +1,13 @@
 package io.quorate.remote;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.Quorate;
-import io.quorate.lease.LockLease;
+import io.quorate.remote.ServerFaults.Holders;
+import io.quorate.remote.ServerFaults.Trial;
+import io.quorate.remote.ServerFaults.Victim;
 import io.quorate.remote.ServerProcesses.Fault;
-import io.quorate.spi.Backend;
-import io.quorate.support.CertificateAuthority;
 import io.quorate.support.Full;
-import io.quorate.support.RealTime;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
-import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreMutex;
-import org.apache.curator.framework.state.ConnectionState;
-import org.apache.curator.retry.ExponentialBackoffRetry;
-import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,8 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Compares Quorate's lock with Curator's on three server processes, of which one fails. Each server has two holders of
- * each library, and a rival waits for each lock. The test prints who kept a lock, and how long the hand-over took.
+ * Checks that Quorate keeps its locks in the scenarios of {@link ServerFaults}, as Curator does.
  *
  * <p>One difference is intended. If the leader freezes, the servers need 10 seconds to replace it. That can be longer
  * than a lease is proven with the default session timeout.
@@ -52,230 +25,50 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Isolated
 final class ServerFaultsTest {
 
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+    @AutoClose
+    private final ServerFaults faults;
 
-    /** A proof lasts for 30 % of this after a fault: 10 seconds for the servers, and up to 9 to reconnect. */
-    private static final Duration SURVIVES_A_FROZEN_LEADER = Duration.ofSeconds(70);
-
-    /** Curator asks for 60 seconds, and servers grant 40 by default. */
-    private static final int CURATOR_TIMEOUT_MILLIS = 40_000;
-
-    private static final int HOLDERS_PER_SERVER = 2;
-
-    @TempDir
-    private Path directory;
-
-    @AutoClose("shutdownNow")
-    private final ExecutorService threads = Executors.newCachedThreadPool();
-
-    private final AtomicInteger rounds = new AtomicInteger();
-    private final List<AutoCloseable> clients = new CopyOnWriteArrayList<>();
-    private final Map<String, String> tls = new HashMap<>();
-    private Duration sessionTimeout = DEFAULT_TIMEOUT;
-
-    /** Zero for a fault that lasts until the locks are released. */
-    private Duration faultLasts = Duration.ZERO;
-
-    private interface Locks {
-        Held acquire(String name) throws Exception;
-    }
-
-    private record Held(BooleanSupplier isHeld, AutoCloseable release) {}
-
-    /** A holder, and the time at which its rival got the lock. */
-    private record Contest(Held holder, Future<Long> rival, AtomicBoolean overlapped) {
-        boolean isKept() {
-            return holder.isHeld().getAsBoolean() && !rival.isDone();
-        }
+    ServerFaultsTest(@TempDir Path directory) {
+        faults = new ServerFaults(directory, ServerFaultsTest::check);
     }
 
     @ParameterizedTest
     @EnumSource
     void oneBadServerCostsNoLock(Fault fault) throws Exception {
-        try (ServerProcesses servers = new ServerProcesses(directory, tls)) {
-            // The leader comes last, because its fault changes the roles.
-            int leader = servers.awaitLeader();
-            // Elections bypass the proxies, so the servers would elect a leader again that is cut off from them.
-            int last = fault == Fault.CUT_OFF_FROM_SERVERS ? ServerProcesses.SIZE - 1 : ServerProcesses.SIZE;
-            for (int next = 1; next <= last; next++) {
-                compare(servers, fault, (leader + next) % ServerProcesses.SIZE);
-            }
-        }
+        faults.hitEachServer(fault);
     }
 
     @Test
     void slowEnsembleCostsNoLock() throws Exception {
-        try (ServerProcesses servers = new ServerProcesses(directory, tls)) {
-            compare(servers, Fault.SLOW, 0, 1, 2);
-        }
+        faults.slowDownAllServers();
     }
 
     @Test
     void leaderThatIsCutOffForSevenSecondsCostsNoLock() throws Exception {
-        faultLasts = Duration.ofSeconds(7);
-        try (ServerProcesses servers = new ServerProcesses(directory, tls)) {
-            compare(servers, Fault.CUT_OFF_FROM_SERVERS, servers.awaitLeader());
-        }
+        faults.cutOffLeaderForSevenSeconds();
     }
 
     @Test
     void longSessionSurvivesAFrozenLeader() throws Exception {
-        sessionTimeout = SURVIVES_A_FROZEN_LEADER;
-        try (ServerProcesses servers = new ServerProcesses(directory, tls)) {
-            compare(servers, Fault.FROZEN, servers.awaitLeader());
-        }
+        faults.freezeLeaderWithLongSessions();
     }
 
     @Test
     void frozenFollowerCostsNoLockOverTls() throws Exception {
-        Path secret = new CertificateAuthority(directory.resolve("tls"))
-                .issue("localhost", CertificateAuthority.MEMBER, 1, CertificateAuthority.KeyFormat.PKCS8);
-        Path both = Files.writeString(
-                secret.resolve("both.pem"),
-                Files.readString(secret.resolve("tls.key")) + Files.readString(secret.resolve("tls.crt")));
-        tls.put("zookeeper.ssl.keyStore.location", both.toString());
-        tls.put("zookeeper.ssl.trustStore.location", secret.resolve("ca.crt").toString());
-        tls.put("zookeeper.ssl.trustStore.type", "PEM");
-        tls.put("zookeeper.ssl.hostnameVerification", "false");
-        try (ServerProcesses servers = new ServerProcesses(directory, tls)) {
-            tls.put(ZKClientConfig.SECURE_CLIENT, "true");
-            tls.put(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
-            compare(servers, Fault.FROZEN, (servers.awaitLeader() + 1) % ServerProcesses.SIZE);
+        faults.freezeFollowerOverTls();
+    }
+
+    private static void check(Trial trial, Holders curator, Holders quorate) throws Exception {
+        long kept = quorate.kept();
+        curator.handOver();
+        quorate.handOver();
+
+        assertThat(quorate.overlapped()).as("two holders in %s", trial).isFalse();
+        boolean mayLoseLocks = trial.victim() == Victim.LEADER
+                && trial.fault() == Fault.FROZEN
+                && trial.sessionTimeout().equals(ServerFaults.DEFAULT_TIMEOUT);
+        if (!mayLoseLocks) {
+            assertThat(kept).as("locks that Quorate kept in %s", trial).isEqualTo(quorate.count());
         }
-    }
-
-    private void compare(ServerProcesses servers, Fault fault, int... victims) throws Exception {
-        int leader = servers.awaitLeader();
-        boolean hitsLeader = IntStream.of(victims).anyMatch(victim -> victim == leader);
-        List<Contest> quorate = new ArrayList<>();
-        List<Contest> curator = new ArrayList<>();
-        try {
-            for (int server = 0; server < ServerProcesses.SIZE; server++) {
-                servers.admitOnlyTo(server);
-                Future<List<Contest>> others = threads.submit(() -> contests(() -> curator(servers)));
-                quorate.addAll(contests(() -> quorate(servers)));
-                curator.addAll(others.get());
-            }
-            servers.admitOnlyTo(-1);
-            for (int victim : victims) {
-                servers.set(fault, victim, true);
-            }
-            if (!faultLasts.isZero()) {
-                waitFor(faultLasts);
-                servers.set(fault, victims[0], false);
-            }
-            boolean losesLeader = hitsLeader && (fault == Fault.FROZEN || fault == Fault.KILLED);
-            Duration outage = losesLeader ? servers.awaitSuccessorOf(leader) : Duration.ZERO;
-            // By then, each proof from before the fault has ended, and ZooKeeper's client has noticed a silent server.
-            waitFor(Duration.ofSeconds(5).plus(sessionTimeout.dividedBy(2)));
-
-            long kept = quorate.stream().filter(Contest::isKept).count();
-            System.out.printf(
-                    "| %s, %s%s, session of %d s, no leader for %d s | %s | %s |%n",
-                    victims.length > 1 ? "all" : hitsLeader ? "leader" : "follower",
-                    fault,
-                    tls.isEmpty() ? "" : ", TLS",
-                    sessionTimeout.toSeconds(),
-                    outage.toSeconds(),
-                    handOver(curator),
-                    handOver(quorate));
-            assertThat(quorate).noneMatch(contest -> contest.overlapped().get(), "two holders");
-            if (!(hitsLeader && fault == Fault.FROZEN && sessionTimeout.equals(DEFAULT_TIMEOUT))) {
-                assertThat(kept).as("locks that Quorate kept").isEqualTo(quorate.size());
-            }
-        } finally {
-            for (int victim : victims) {
-                servers.set(fault, victim, false);
-            }
-            threads.invokeAll(clients.stream().map(ServerFaultsTest::closing).toList());
-            clients.clear();
-        }
-    }
-
-    private static void waitFor(Duration time) {
-        RealTime.sleep(time, "the timeouts of the servers run in real time");
-    }
-
-    /** Opens holders and their rivals, which all connect to the server that admits them. */
-    private List<Contest> contests(Callable<Locks> open) throws Exception {
-        List<Future<Locks>> opened = IntStream.rangeClosed(0, HOLDERS_PER_SERVER)
-                .mapToObj(client -> threads.submit(open))
-                .toList();
-        Locks rival = opened.get(HOLDERS_PER_SERVER).get();
-        List<Contest> contests = new ArrayList<>();
-        for (Future<Locks> holder : opened.subList(0, HOLDERS_PER_SERVER)) {
-            String name = "/lock-" + rounds.incrementAndGet();
-            Held held = holder.get().acquire(name);
-            AtomicBoolean overlapped = new AtomicBoolean();
-            Future<Long> granted = threads.submit(() -> {
-                rival.acquire(name);
-                overlapped.set(held.isHeld().getAsBoolean());
-                return System.nanoTime();
-            });
-            contests.add(new Contest(held, granted, overlapped));
-        }
-        return contests;
-    }
-
-    /** Releases all locks while the fault lasts. Returns how many were kept, and the longest wait of a rival. */
-    private String handOver(List<Contest> contests) throws Exception {
-        long kept = contests.stream().filter(Contest::isKept).count();
-        long start = System.nanoTime();
-        // A failed release shows as a rival that never gets the lock.
-        contests.forEach(contest ->
-                threads.execute(new FutureTask<>(closing(contest.holder().release()))));
-        long longest = 0;
-        for (Contest contest : contests) {
-            longest = Math.max(longest, contest.rival().get(2, MINUTES) - start);
-        }
-        return "%d of %d | %d ms".formatted(kept, contests.size(), MILLISECONDS.convert(Duration.ofNanos(longest)));
-    }
-
-    private static Callable<Boolean> closing(AutoCloseable resource) {
-        return () -> {
-            resource.close();
-            return true;
-        };
-    }
-
-    private Locks quorate(ServerProcesses servers) throws InterruptedException {
-        Backend backend = ZooKeeperBackend.create(ZooKeeperOptions.builder(servers.connectString())
-                .clientProperties(tls)
-                .maxSessionTimeout(sessionTimeout)
-                .build());
-        Quorate client = Quorate.builder().sessionTimeout(sessionTimeout).open(backend);
-        clients.add(() -> {
-            client.close();
-            backend.close();
-        });
-        return name -> {
-            LockLease lease = client.lock(name).acquire();
-            return new Held(lease::isHeld, lease);
-        };
-    }
-
-    private Locks curator(ServerProcesses servers) throws InterruptedException {
-        ZKClientConfig config = new ZKClientConfig();
-        tls.forEach(config::setProperty);
-        CuratorFramework client = CuratorFrameworkFactory.builder()
-                .connectString(servers.connectString())
-                .sessionTimeoutMs(CURATOR_TIMEOUT_MILLIS)
-                .retryPolicy(new ExponentialBackoffRetry(1_000, 3))
-                .zkClientConfig(config)
-                // It would replace the proxies with the servers' own addresses.
-                .ensembleTracker(false)
-                .build();
-        clients.add(client);
-        AtomicBoolean lost = new AtomicBoolean();
-        client.getConnectionStateListenable()
-                .addListener((same, state) -> lost.compareAndSet(false, state == ConnectionState.LOST));
-        client.start();
-        client.blockUntilConnected();
-        return name -> {
-            // Unlike InterProcessMutex, any thread may release it.
-            InterProcessSemaphoreMutex mutex = new InterProcessSemaphoreMutex(client, "/curator" + name);
-            mutex.acquire();
-            return new Held(() -> !lost.get(), mutex::release);
-        };
     }
 }

@@ -132,12 +132,10 @@ final class ServerProcesses implements AutoCloseable {
         return roles.indexOf(Role.LEADER);
     }
 
-    /** Waits until another server than the old leader leads, and returns how long that took. */
-    Duration awaitSuccessorOf(int leader) {
-        long start = System.nanoTime();
+    /** Waits until another server than the old leader leads. */
+    void awaitSuccessorOf(int leader) {
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> IntStream.range(0, SIZE).anyMatch(other -> other != leader && role(other) == Role.LEADER));
-        return Duration.ofNanos(System.nanoTime() - start);
     }
 
     private Role role(int server) {
