@@ -20,7 +20,6 @@ module io.quorate.recipes {
     exports io.quorate.internal to
             io.quorate.backend.embedded,
             io.quorate.backup,
-            io.quorate.contracts,
             io.quorate.testing,
             io.quorate.inspector,
             io.quorate.resilience4j,
