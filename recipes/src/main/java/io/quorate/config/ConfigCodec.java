@@ -110,6 +110,7 @@ public interface ConfigCodec<T> {
      *   <li>{@code Optional} of any type, empty if the key is missing;
      *   <li>{@code List}: one entry with the elements separated by commas, or the elements at {@code hosts/0},
      *       {@code hosts/1} and so on; empty if there is none;
+     *   <li>{@code Set}: written as a {@code List}; it keeps the order and drops repeated elements;
      *   <li>{@code Map} from {@code String}: one element for each key; empty if there is none.
      * </ul>
      *

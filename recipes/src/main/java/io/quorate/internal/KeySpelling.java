@@ -43,7 +43,11 @@ public final class KeySpelling {
 
     /** Returns a path that is equal for keys that a record may take for one. In a map, they are different keys. */
     public static List<String> relaxedPath(String key) {
-        return segments(key).stream().map(KeySpelling::relaxed).toList();
+        return segments(key).stream()
+                // A record also splits a part in brackets.
+                .flatMap(segment -> segments(segment).stream())
+                .map(KeySpelling::relaxed)
+                .toList();
     }
 
     private static String relaxed(String name) {

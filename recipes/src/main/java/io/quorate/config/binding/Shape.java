@@ -8,6 +8,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,8 +17,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes one type from the values at a path: a single value, an optional, a list, a map or a record. Shapes nest as
- * the types do. {@link Shapes} derives them once for each codec. Immutable.
+ * Decodes one type from the values at a path: a single value, an optional, a list, a set, a map or a record. Shapes
+ * nest as the types do. {@link Shapes} derives them once for each codec. Immutable.
  */
 sealed interface Shape {
 
@@ -48,7 +49,14 @@ sealed interface Shape {
         if (from instanceof OptionalOf optional) {
             return step(optional.element(), segment, path);
         }
+        if (from instanceof SetOf set) {
+            return step(set.list(), segment, path);
+        }
         if (from instanceof RecordOf record) {
+            if (segment.contains(".") || segment.contains("/")) {
+                // No component has such a name, so the brackets hold a path. A flattened document has such keys.
+                return record.follow(segment, path);
+            }
             String name = KeySpelling.nameOf(segment, record.components().keySet());
             path.add(name);
             Component component = record.components().get(name);
@@ -147,6 +155,16 @@ sealed interface Shape {
                 elements.add(scalar.parse(part, KeyTree.join(path, Integer.toString(elements.size())), problems));
             }
             return problems.size() > before ? null : List.copyOf(elements);
+        }
+    }
+
+    /** A set: written as a list. It keeps the order, and drops repeated elements as Spring and Jackson do. */
+    record SetOf(ListOf list) implements Shape {
+        @Override
+        public @Nullable Object read(@Nullable KeyTree node, String path, List<String> problems) {
+            return list.read(node, path, problems) instanceof List<?> elements
+                    ? Collections.unmodifiableSet(new LinkedHashSet<>(elements))
+                    : null;
         }
     }
 

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -143,6 +144,9 @@ final class Shapes {
             if (generic.getRawType() == List.class) {
                 return new Shape.ListOf(ofType(element, where));
             }
+            if (generic.getRawType() == Set.class) {
+                return new Shape.SetOf(new Shape.ListOf(ofType(element, where)));
+            }
             if (generic.getRawType() == Map.class && arguments.get(0) == String.class) {
                 return new Shape.MapOf(ofType(element, where));
             }
@@ -152,8 +156,8 @@ final class Shapes {
 
     private static IllegalArgumentException unsupported(Type type, String where) {
         return new IllegalArgumentException(where + " has the type " + type.getTypeName()
-                + ", which cannot be decoded; use a codec of your own, or one of: a record, an enum, List, Map<String, …>,"
-                + " Optional, "
+                + ", which cannot be decoded; use a codec of your own, or one of: a record, an enum, List, Set,"
+                + " Map<String, …>, Optional, "
                 + SCALARS.keySet().stream().map(Class::getSimpleName).sorted().collect(Collectors.joining(", ")));
     }
 

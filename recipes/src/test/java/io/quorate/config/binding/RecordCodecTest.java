@@ -29,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -115,6 +116,19 @@ final class RecordCodecTest {
                         .decode(ConfigEntries.ofText(
                                 Map.of("hosts[https://example.org]", "1", "hosts.[a.b]", "2", "zones[0]", "eu"))))
                 .isEqualTo(new Hosts(Map.of("https://example.org", 1, "a.b", 2), List.of("eu")));
+    }
+
+    @Test
+    void setKeepsItsOrderAndDropsRepeatedElements() {
+        record Sets(Set<Integer> ports, Set<Pool> pools, Set<Mode> modes) {}
+
+        Sets sets = decode(Sets.class, Map.of("ports", "443, 80, 443", "pools[0].max-size", "2"));
+
+        assertThat(sets.ports()).containsExactly(443, 80).isUnmodifiable();
+        assertThat(sets.pools()).containsExactly(new Pool(2, Duration.ofSeconds(30)));
+        assertThat(sets.modes()).isEmpty();
+        assertThatThrownBy(() -> decode(Sets.class, Map.of("ports", "80,x")))
+                .hasMessageContaining("ports/1: the value is not an int");
     }
 
     @Test

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -65,6 +66,7 @@ final class KeysAndDocumentsTest {
             @Nullable LocalDate firstDay,
             @DefaultValue("80,443") List<Long> ports,
             List<String> tags,
+            Set<Mode> modes,
             List<Pool> otherPools,
             Map<String, String> perHost,
             Map<String, Pool> namedPools,

@@ -1,6 +1,7 @@
 package io.quorate.cli.config;
 
 import io.quorate.Bytes;
+import io.quorate.cli.config.DocumentKeys.DottedNames;
 import io.quorate.config.ConfigEntries;
 import io.quorate.internal.PlainText;
 import io.quorate.internal.Printable;
@@ -70,7 +71,7 @@ public enum ConfigFormat {
 
     /** Returns one key for each value in a document. */
     ConfigEntries flatten(byte[] file) {
-        List<Map<String, String>> sections = sections(file);
+        List<Map<String, String>> sections = sections(file, DottedNames.IN_BRACKETS);
         if (sections.size() > 1) {
             throw new IllegalArgumentException("has several sections, which --flatten cannot keep apart");
         }
@@ -79,9 +80,13 @@ public enum ConfigFormat {
 
     /** Returns the keys of each section of a document. */
     List<Map<String, String>> sections(byte[] file) {
+        return sections(file, DottedNames.PLAIN);
+    }
+
+    private List<Map<String, String>> sections(byte[] file, DottedNames dottedNames) {
         return switch (this) {
-            case YAML -> DocumentKeys.ofYaml(PlainText.decode(file));
-            case JSON -> DocumentKeys.ofJson(PlainText.decode(file));
+            case YAML -> DocumentKeys.ofYaml(PlainText.decode(file), dottedNames);
+            case JSON -> DocumentKeys.ofJson(PlainText.decode(file), dottedNames);
             case PROPERTIES, RAW -> throw new IllegalArgumentException("is neither YAML nor JSON; omit --flatten");
         };
     }

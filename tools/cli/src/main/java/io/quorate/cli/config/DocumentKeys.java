@@ -36,15 +36,26 @@ final class DocumentKeys {
     /** The greatest number of characters in all paths and values, after aliases are expanded. */
     private static final int MAX_SIZE = 4 << 20;
 
+    /** The spelling of a nested name with a dot or a slash. Only its reader knows whether it is a key or a path. */
+    enum DottedNames {
+        /** As in Spring: {@code quotas.example.org}. */
+        PLAIN,
+        /** {@code quotas[example.org]}, which a map takes as one key, and a record as a path. */
+        IN_BRACKETS
+    }
+
+    private final DottedNames dottedNames;
     private final List<Map<String, String>> sections = new ArrayList<>();
     private Map<String, String> keys = new TreeMap<>();
     private long size;
 
-    private DocumentKeys() {}
+    private DocumentKeys(DottedNames dottedNames) {
+        this.dottedNames = dottedNames;
+    }
 
     /** Returns the keys of each section that has any. */
-    static List<Map<String, String>> ofYaml(String text) {
-        DocumentKeys document = new DocumentKeys();
+    static List<Map<String, String>> ofYaml(String text, DottedNames dottedNames) {
+        DocumentKeys document = new DocumentKeys(dottedNames);
         LoaderOptions options = new LoaderOptions();
         // The size of the expansion is bounded instead. Even 50 aliases can stand for millions of nodes.
         options.setMaxAliasesForCollections(Integer.MAX_VALUE);
@@ -64,8 +75,8 @@ final class DocumentKeys {
     }
 
     /** Returns the keys as one section; none if there are no keys. */
-    static List<Map<String, String>> ofJson(String text) {
-        DocumentKeys document = new DocumentKeys();
+    static List<Map<String, String>> ofJson(String text, DottedNames dottedNames) {
+        DocumentKeys document = new DocumentKeys(dottedNames);
         JsonMapper mapper = JsonMapper.builder()
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .build();
@@ -155,8 +166,12 @@ final class DocumentKeys {
                 problem + " in line " + (node.getStartMark().getLine() + 1));
     }
 
-    private static String join(String path, String name) {
-        return path.isEmpty() || name.startsWith("[") ? path + name : path + "." + name;
+    private String join(String path, String name) {
+        if (path.isEmpty() || name.startsWith("[")) {
+            return path + name;
+        }
+        boolean isDotted = (name.contains(".") || name.contains("/")) && !name.contains("]");
+        return isDotted && dottedNames == DottedNames.IN_BRACKETS ? path + "[" + name + "]" : path + "." + name;
     }
 
     private void put(String path, String value) {

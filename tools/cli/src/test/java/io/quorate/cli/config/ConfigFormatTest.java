@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Bytes;
+import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.support.Seeds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -93,6 +95,26 @@ public final class ConfigFormatTest {
                         "pool.hosts[1].port", "80",
                         "pool[https://example.org]", "x",
                         "admins", "")));
+    }
+
+    @Test
+    void flattenedNameWithADotIsAKeyOfAMapOrAPathInARecord() {
+        record Pool(int size) {}
+        record Site(Pool pool, Map<String, Set<String>> roles) {}
+        record Shop(Map<String, Integer> quotas, Map<String, Site> sites, Pool spare) {}
+        byte[] file = """
+                {"quotas": {"example.org": 5, "example": 6, "[a.b]": 7}, "spare.size": 1,
+                 "sites": {"10.0.0.1": {"pool.size": 2, "roles": {"/api/v1": ["ann"]}}}}
+                """.getBytes(UTF_8);
+
+        for (ConfigFormat format : List.of(ConfigFormat.YAML, ConfigFormat.JSON)) {
+            assertThat(ConfigCodec.ofRecord(Shop.class).decode(format.flatten(file)))
+                    .isEqualTo(new Shop(
+                            Map.of("example.org", 5, "example", 6, "a.b", 7),
+                            Map.of("10.0.0.1", new Site(new Pool(2), Map.of("/api/v1", Set.of("ann")))),
+                            new Pool(1)));
+            assertThat(format.sections(file).get(0)).containsKey("quotas.example.org");
+        }
     }
 
     @Test
