@@ -25,10 +25,6 @@
       <artifactId>quorate-recipes</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-backup</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -69,6 +65,11 @@
         </property>
       </activation>
       <dependencies>
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-backup</artifactId>
+          <scope>test</scope>
+        </dependency>
         <dependency>
           <groupId>io.quorate</groupId>
           <artifactId>quorate-recipe-tests</artifactId>

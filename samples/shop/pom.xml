@@ -70,6 +70,12 @@
       <artifactId>quorate-backend-embedded</artifactId>
     </dependency>
     <dependency>
+      <!-- Only for quorate.member.backup.directory. -->
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-backup</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
       <exclusions>

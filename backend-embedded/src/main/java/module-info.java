@@ -1,11 +1,11 @@
 import io.quorate.embedded.EmbeddedBackendProvider;
 import io.quorate.spi.BackendProvider;
+import io.quorate.spi.BackupProvider;
 
 /** The embedded backend: a quorum engine that lives inside the processes it serves. */
 @SuppressWarnings("module") // The testing module is compiled after this one.
 module io.quorate.backend.embedded {
     requires transitive io.quorate.recipes;
-    requires transitive io.quorate.backup;
     requires org.slf4j;
     // For members that are watched over JMX: an MBeanServer is a parameter of one method.
     requires transitive java.management;
@@ -28,6 +28,8 @@ module io.quorate.backend.embedded {
             io.quorate.testing;
     exports io.quorate.embedded.zab to
             io.quorate.testing;
+
+    uses BackupProvider;
 
     provides BackendProvider with
             EmbeddedBackendProvider;

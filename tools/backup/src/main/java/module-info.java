@@ -4,4 +4,7 @@ module io.quorate.backup {
     requires static transitive org.jspecify;
 
     exports io.quorate.backup;
+
+    provides io.quorate.spi.BackupProvider with
+            io.quorate.backup.internal.ScheduledBackupProvider;
 }

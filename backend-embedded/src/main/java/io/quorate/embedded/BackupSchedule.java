@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * When and where a member writes backups of all its namespaces.
+ * When and where a member writes backups of all its namespaces. The member then needs {@code quorate-backup}.
  *
  * @param directory receives the files; it should be on another volume than the member's data. Members may share it
  * @param interval the time from one backup to the next; 1 second to 30 days

@@ -3,8 +3,6 @@ package io.quorate.embedded;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Incubating;
-import io.quorate.backup.BackupOptions;
-import io.quorate.backup.Doubt;
 import io.quorate.embedded.log.disk.StorageException;
 import io.quorate.embedded.member.DirectoryDisks;
 import io.quorate.embedded.member.Survivor;
@@ -21,6 +19,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 
 /**
  * Makes a new cluster from one data directory: that of a member whose quorum is lost for good, a restored copy of one,
@@ -44,6 +44,16 @@ import java.util.Set;
 @Incubating
 public final class ClusterRecovery implements AutoCloseable {
 
+    /** A sign that a recovery would do harm. The recovery refuses unless the caller accepts it. */
+    public enum Risk {
+        /** The directory has no entries. */
+        EMPTY_SOURCE,
+        /** The cluster was already recovered from another member. */
+        OUTDATED_SOURCE,
+        /** Other members of the cluster still run. */
+        RUNNING_MEMBERS
+    }
+
     /** The longest time for which a client of the old cluster can rely on a lease after that cluster has stopped. */
     public static final Duration LONGEST_SESSION_TIMEOUT = EmbeddedBackend.CAPABILITIES.maxSessionTimeout();
 
@@ -53,7 +63,7 @@ public final class ClusterRecovery implements AutoCloseable {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Path directory;
-    private final Set<Doubt> accepted = EnumSet.noneOf(Doubt.class);
+    private final Set<Risk> accepted = EnumSet.noneOf(Risk.class);
     private final Survivor survivor;
     private final InstantSource clock;
     private boolean isUsed;
@@ -125,81 +135,79 @@ public final class ClusterRecovery implements AutoCloseable {
      * Checks that the directory has current data, and that no process listens at the address of a member. It cannot
      * find a member that this machine does not reach.
      *
-     * @throws io.quorate.backup.TransferRefusedException for a {@link Doubt} that the options do not allow
+     * @param accepts decides whether to continue despite a risk, and receives the finding as a sentence. A later check
+     *     does not ask again about an accepted risk
+     * @throws IllegalStateException for a risk that is not accepted
      */
-    @Incubating
-    public void check(BackupOptions options) {
+    public void check(BiPredicate<Risk, String> accepts) {
         if (survivor.isOutdated()) {
             raise(
-                    options,
-                    Doubt.OUTDATED_SOURCE,
+                    accepts,
+                    Risk.OUTDATED_SOURCE,
                     "the cluster was already recovered from another member, and " + directory
                             + " lacks all writes since then");
         }
         if (lastWrite().isEmpty() && entries() == 0) {
-            raise(options, Doubt.EMPTY_SOURCE, directory + " has no entries");
+            raise(accepts, Risk.EMPTY_SOURCE, directory + " has no entries");
         }
         List<String> running = survivor.addresses().stream()
                 .filter(address -> PeerAddress.parse(address).acceptsConnections(PROBE_TIMEOUT))
                 .toList();
         if (!running.isEmpty()) {
             raise(
-                    options,
-                    Doubt.RUNNING_MEMBERS,
+                    accepts,
+                    Risk.RUNNING_MEMBERS,
                     "members still listen at " + running
                             + ", and two clusters would grant the same locks. Stop them first");
         }
     }
 
-    /**
-     * Throws unless the options allow the doubt. Remembers an allowed one, so that a second check does not ask again.
-     */
-    private void raise(BackupOptions options, Doubt doubt, String finding) {
-        if (!accepted.contains(doubt)) {
-            options.checkAllowed(doubt, finding);
-            accepted.add(doubt);
+    private void raise(BiPredicate<Risk, String> accepts, Risk risk, String finding) {
+        if (!accepted.contains(risk) && !accepts.test(risk, printable(finding))) {
+            throw new IllegalStateException("nothing was changed, because " + printable(finding)
+                    + ". If you intend this, accept the risk " + risk);
         }
-    }
-
-    /** Completes the recovery with the default options, see {@link #complete(BackupOptions)}. */
-    public long complete() {
-        return complete(BackupOptions.defaults());
+        accepted.add(risk);
     }
 
     /**
      * Turns the directory into that of a new cluster. If this fails or the process is killed, recover it again.
      *
-     * <p>It first {@linkplain #check checks} the directory, and copies it to {@code aside-before-recovery-N}, within
-     * itself or in the options' directory for saved data. Apart from that, only the doubts and the notices of the
-     * options apply.
+     * <p>It first {@linkplain #check checks} the directory, and copies it to {@code aside-before-recovery-N} within
+     * itself.
      *
      * <p>Unless all clients are stopped, do not start the member before {@link #LONGEST_SESSION_TIMEOUT} has passed
      * since the old cluster stopped. Otherwise a lock can have two holders.
      *
+     * @param acceptable the risks that do not stop the recovery
      * @return the revision above which tokens continue
      * @throws DataDirectoryException if the disk is full or fails
-     * @throws IllegalStateException if the clock cannot be right, or this method was called before
+     * @throws IllegalStateException if the check finds another risk, the clock cannot be right, or the recovery is over
      */
-    @Incubating
-    public long complete(BackupOptions options) {
-        return complete(options, "", "");
+    public long complete(Risk... acceptable) {
+        List<Risk> risks = List.of(acceptable);
+        return complete((risk, finding) -> risks.contains(risk), directory, saved -> {}, "", "");
     }
 
     /**
-     * Like {@link #complete(BackupOptions)}, with an operator's name and reason for the audit log of the root
-     * namespace.
+     * Like {@link #complete(Risk...)}, for a tool that talks to an operator.
+     *
+     * @param accepts as in {@link #check}
+     * @param saveIn the directory that receives the copy
+     * @param onSaved receives the path of the copy before anything changes
+     * @param operator the name for the audit log of the root namespace
+     * @param reason the reason for that log
      */
-    @Incubating
-    public long complete(BackupOptions options, String operator, String reason) {
+    public long complete(
+            BiPredicate<Risk, String> accepts, Path saveIn, Consumer<Path> onSaved, String operator, String reason) {
         if (isUsed) {
             throw new IllegalStateException("this recovery is over; open the directory again");
         }
-        check(options);
+        check(accepts);
         long index = firstIndexAt(clock.instant());
         isUsed = true;
         try {
-            Path saved = DirectoryCopy.save(directory, options.saveDirectory().orElse(directory));
-            options.notices().accept("the former directory is saved in " + saved);
+            onSaved.accept(DirectoryCopy.save(directory, saveIn));
             survivor.continueAt(
                     index, MemberAudit.ofRecovery(new MemberAudit.Operator(operator, reason), survivor, index));
             return index;

@@ -155,7 +155,11 @@ public final class EnsembleMember implements AutoCloseable {
         return backups.flatMap(ScheduledBackups::alert);
     }
 
-    /** Returns a member; it is not started, and nothing is read, created or opened before. */
+    /**
+     * Returns a member; it is not started, and nothing is read, created or opened before.
+     *
+     * @throws IllegalArgumentException if the options schedule backups, and {@code quorate-backup} is missing
+     */
     public static EnsembleMember of(MemberOptions config) {
         return new EnsembleMember(config, Environment.PLAIN, TcpNetwork::new);
     }

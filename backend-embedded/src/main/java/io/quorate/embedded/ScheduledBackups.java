@@ -1,15 +1,10 @@
 package io.quorate.embedded;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.Quorate;
-import io.quorate.backup.BackupOptions;
-import io.quorate.backup.BackupSummary;
-import io.quorate.backup.Backups;
-import io.quorate.backup.DamagedBackupException;
-import io.quorate.backup.Doubt;
-import io.quorate.backup.TransferRefusedException;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Backend;
+import io.quorate.spi.BackupProvider;
+import io.quorate.spi.BackupProvider.Content;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +50,7 @@ final class ScheduledBackups {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
     private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
+    private final BackupProvider provider;
     private final BackupSchedule schedule;
     private final int member;
     private final String prefix;
@@ -73,12 +70,22 @@ final class ScheduledBackups {
             InstantSource clock,
             Supplier<Backend> clients,
             BooleanSupplier isServing) {
+        this.provider = findProvider(config.id());
         this.schedule = schedule;
         this.member = config.id();
         this.prefix = config.cluster() + "-" + config.id() + "-";
         this.clock = clock;
         this.clients = clients;
         this.isServing = isServing;
+    }
+
+    private static BackupProvider findProvider(int member) {
+        return ServiceLoader.load(BackupProvider.class, ScheduledBackups.class.getClassLoader())
+                .findFirst()
+                .or(() -> ServiceLoader.load(BackupProvider.class).findFirst())
+                .orElseThrow(() -> new IllegalArgumentException("member " + member + " has the setting"
+                        + " backup.directory, which needs io.quorate:quorate-backup; add that dependency, or remove"
+                        + " the setting. A fat jar must keep META-INF/services/" + BackupProvider.class.getName()));
     }
 
     /**
@@ -144,19 +151,9 @@ final class ScheduledBackups {
     private void write(Instant now) throws IOException, InterruptedException {
         deleteUnfinished();
         Path file = schedule.directory().resolve(prefix + TIME.format(now) + SUFFIX);
-        BackupSummary written;
-        try (Backend backend = clients.get();
-                Quorate client = Quorate.builder()
-                        .ownerName("backup of member " + member)
-                        .openLazily(backend)) {
-            written = Backups.of(client.admin())
-                    .backup(
-                            file,
-                            BackupOptions.builder()
-                                    .clock(clock)
-                                    .allow(Doubt.EMPTY_SOURCE)
-                                    .onDoubt(this::accepts)
-                                    .build());
+        Content written;
+        try (Backend backend = clients.get()) {
+            written = provider.write(backend, "backup of member " + member, file, clock, this::warnOfOutdatedPart);
         }
         newest = Optional.of(now);
         log.info("member {} wrote a backup of {} entries to {}", member, written.entries(), file);
@@ -166,7 +163,7 @@ final class ScheduledBackups {
             keepForEver(older);
             return;
         }
-        if (written.values() == 0) {
+        if (!written.hasData()) {
             newestWithData(older).ifPresent(older::remove);
         }
         // The new backup counts as one of those to keep.
@@ -175,28 +172,15 @@ final class ScheduledBackups {
         }
     }
 
-    /**
-     * Handles a doubt, a sign that the backup would mislead. It refuses each one, so that outdated data does not look
-     * fresh, except that a namespace below the root has moved away or is being restored.
-     */
-    private boolean accepts(Doubt doubt, String finding) {
-        if (doubt != Doubt.CLOSED_PART) {
-            throw new TransferRefusedException(
-                    finding + ". If this cluster is no longer used, remove backup.directory");
-        }
+    private void warnOfOutdatedPart(String finding) {
         log.warn("member {} writes a backup that is outdated in part: {}", member, finding);
-        return true;
     }
 
     /** Empty backups must not displace the last one with data. */
-    private static Optional<Path> newestWithData(List<Path> newestFirst) throws IOException, InterruptedException {
+    private Optional<Path> newestWithData(List<Path> newestFirst) throws IOException, InterruptedException {
         for (Path file : newestFirst) {
-            try {
-                if (Backups.check(file).values() > 0) {
-                    return Optional.of(file);
-                }
-            } catch (DamagedBackupException e) {
-                log.debug("{} counts as empty", file, e);
+            if (provider.read(file).filter(Content::hasData).isPresent()) {
+                return Optional.of(file);
             }
         }
         return Optional.empty();
@@ -214,12 +198,10 @@ final class ScheduledBackups {
     }
 
     /** Returns whether the new backup supersedes an old one. A smaller revision means that data was lost. */
-    private static boolean isReplacedBy(BackupSummary written, Path old) throws IOException, InterruptedException {
-        try {
-            return Backups.check(old).revision() <= written.revision();
-        } catch (DamagedBackupException e) {
-            return true;
-        }
+    private boolean isReplacedBy(Content written, Path old) throws IOException, InterruptedException {
+        return provider.read(old)
+                .map(content -> content.revision() <= written.revision())
+                .orElse(true);
     }
 
     /** Deletes the file that a crash of this member has left. */

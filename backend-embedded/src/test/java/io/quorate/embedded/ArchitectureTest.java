@@ -12,7 +12,6 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     private static final Set<String> ALLOWED_PACKAGES = Set.of(
             "io.quorate",
             "io.quorate.spi..",
-            "io.quorate.backup",
             "io.quorate.recipe",
             "io.quorate.internal",
             "io.quorate.embedded..",
@@ -97,11 +96,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
 
     @Test
     void engineKnowsNoRecipe() {
-        // A member takes its backups as a client, and a recovery has the options of a restore.
-        check(ArchitectureRules.backendsKnowNoRecipe(
-                "io.quorate.embedded..",
-                "io.quorate.embedded.ScheduledBackups",
-                "io.quorate.embedded.MemberAudit",
-                "io.quorate.embedded.ClusterRecovery"));
+        // A member writes to the audit log as a client.
+        check(ArchitectureRules.backendsKnowNoRecipe("io.quorate.embedded..", "io.quorate.embedded.MemberAudit"));
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Backups;
 import io.quorate.backup.Doubt;
+import io.quorate.embedded.ClusterRecovery.Risk;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.support.Gate;
@@ -100,8 +101,7 @@ final class ClusterRecoveryTest {
             trio.stop(3);
 
             try (ClusterRecovery recovery = ClusterRecovery.open(trio.directory(3))) {
-                recovery.complete(
-                        BackupOptions.builder().allow(Doubt.RUNNING_MEMBERS).build());
+                recovery.complete(Risk.RUNNING_MEMBERS);
             }
             trio.start(3);
 
@@ -119,7 +119,7 @@ final class ClusterRecoveryTest {
             trio.stop(1);
 
             assertThatThrownBy(() -> recover(trio.directory(1)))
-                    .hasMessageContainingAll(trio.address(2), "running-members");
+                    .hasMessageContainingAll(trio.address(2), "RUNNING_MEMBERS");
 
             assertThat(token(trio.start(1).backend())).isLessThan(1000);
         }

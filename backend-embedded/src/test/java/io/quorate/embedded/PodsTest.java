@@ -7,8 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
-import io.quorate.backup.BackupOptions;
-import io.quorate.backup.Doubt;
+import io.quorate.embedded.ClusterRecovery.Risk;
 import io.quorate.embedded.transport.security.PeerCertificate;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Role;
@@ -227,7 +226,7 @@ final class PodsTest {
         }
         try (ClusterRecovery recovery = ClusterRecovery.open(pods.directory(survivor))) {
             // These clusters have no entries.
-            recovery.complete(BackupOptions.builder().allow(Doubt.EMPTY_SOURCE).build());
+            recovery.complete(Risk.EMPTY_SOURCE);
         }
     }
 

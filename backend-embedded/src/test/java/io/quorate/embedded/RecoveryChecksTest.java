@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Bytes;
-import io.quorate.backup.BackupOptions;
-import io.quorate.backup.Doubt;
+import io.quorate.embedded.ClusterRecovery.Risk;
 import io.quorate.embedded.member.DirectoryDisks;
 import io.quorate.embedded.member.EnsembleDirectory;
 import io.quorate.embedded.member.StoredMember;
@@ -73,7 +72,7 @@ final class RecoveryChecksTest {
             assertThat(recovery.member()).isEqualTo(2);
             assertThat(recovery.otherMembers()).containsExactly(1, 3);
             assertThat(recovery.cluster()).contains("shop");
-            recovery.check(BackupOptions.defaults());
+            recovery.check((risk, finding) -> false);
         }
     }
 
@@ -107,7 +106,7 @@ final class RecoveryChecksTest {
     }
 
     @Test
-    void eachDoubtNeedsItsOwnPermission() throws IOException {
+    void eachRiskNeedsItsOwnPermission() throws IOException {
         write(member -> {});
         try (EnsembleDirectory directory = directory()) {
             directory.noteOutdated();
@@ -118,10 +117,9 @@ final class RecoveryChecksTest {
             assertThatThrownBy(recovery::complete)
                     .as("a repetition is no permission")
                     .hasMessageContaining("already recovered");
-            assertThatThrownBy(() -> recovery.check(
-                            BackupOptions.builder().allow(Doubt.OUTDATED_SOURCE).build()))
+            assertThatThrownBy(() -> recovery.check((risk, finding) -> risk == Risk.OUTDATED_SOURCE))
                     .hasMessageContaining("has no entries");
-            recovery.complete(BackupOptions.builder().allow(Doubt.EMPTY_SOURCE).build());
+            recovery.complete(Risk.EMPTY_SOURCE);
             assertThatThrownBy(recovery::complete).hasMessageContaining("is over");
         }
         directory().close();
@@ -131,14 +129,14 @@ final class RecoveryChecksTest {
     void savedCopyHasTheStateBeforeTheRecovery() throws IOException {
         writeOffset(10, WRITTEN);
         Files.createDirectories(data.resolve("aside-before-recovery-unfinished/left"));
-        List<String> notices = new ArrayList<>();
+        List<Path> copies = new ArrayList<>();
 
         try (ClusterRecovery recovery = ClusterRecovery.open(data, () -> WRITTEN)) {
-            recovery.complete(BackupOptions.builder().notices(notices::add).build());
+            recovery.complete((risk, finding) -> false, data, copies::add, "", "");
         }
 
         Path saved = data.resolve("aside-before-recovery-1");
-        assertThat(notices).containsExactly("the former directory is saved in " + saved);
+        assertThat(copies).containsExactly(saved);
         assertThat(saved.resolve("lock")).doesNotExist();
         try (ClusterRecovery copy = ClusterRecovery.open(saved)) {
             assertThat(copy.revision()).isEqualTo(13);

@@ -1,8 +1,7 @@
 package io.quorate.embedded.process;
 
-import io.quorate.backup.BackupOptions;
-import io.quorate.backup.Doubt;
 import io.quorate.embedded.ClusterRecovery;
+import io.quorate.embedded.ClusterRecovery.Risk;
 import io.quorate.support.RealTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -284,8 +283,7 @@ final class FaultInjection {
         try (ClusterRecovery recovery = ClusterRecovery.open(ensemble.data(survivor))) {
             pause(SESSION_MILLIS);
             // The proxies of the test keep listening for the killed members.
-            recovery.complete(
-                    BackupOptions.builder().allow(Doubt.RUNNING_MEMBERS).build());
+            recovery.complete(Risk.RUNNING_MEMBERS);
         }
         ensemble.start(survivor);
         awaitStatus(survivor, ProcessEnsemble.Status::serves, "does not serve after its recovery");

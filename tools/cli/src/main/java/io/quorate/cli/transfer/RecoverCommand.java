@@ -1,12 +1,14 @@
 package io.quorate.cli.transfer;
 
 import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Doubt;
 import io.quorate.backup.Progress;
 import io.quorate.backup.TransferRefusedException;
 import io.quorate.cli.connect.Subcommand;
 import io.quorate.cli.output.Dialog;
 import io.quorate.cli.output.ExitStatus;
 import io.quorate.embedded.ClusterRecovery;
+import io.quorate.embedded.ClusterRecovery.Risk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,9 +78,11 @@ public final class RecoverCommand extends Subcommand implements Callable<Integer
 
     private void recover() throws InterruptedException {
         Path path = Path.of(directory.replaceFirst("^embedded:", "")).toAbsolutePath();
-        BackupOptions options = transfer.options(dialog)
-                .saveDirectory(saveIn == null ? path : saveIn)
-                .build();
+        BackupOptions options = transfer.options(dialog).build();
+        BiPredicate<Risk, String> accepts = (risk, finding) -> {
+            options.checkAllowed(doubtOf(risk), finding);
+            return true;
+        };
         try (ClusterRecovery recovery = ClusterRecovery.open(path)) {
             parent.announce(path
                     + recovery.cluster().map(name -> ", of the cluster " + name).orElse(""));
@@ -87,7 +92,7 @@ public final class RecoverCommand extends Subcommand implements Callable<Integer
             found.put("entries", recovery.entries());
             recovery.lastWrite().ifPresent(time -> found.put("lastWrite", time));
             if (!check) {
-                recovery.check(options);
+                recovery.check(accepts);
                 if (!dialog.confirm(loss(recovery))) {
                     throw new TransferRefusedException("nothing was changed");
                 }
@@ -96,13 +101,23 @@ public final class RecoverCommand extends Subcommand implements Callable<Integer
                 found.put(
                         "tokensAbove",
                         recovery.complete(
-                                options,
+                                accepts,
+                                saveIn == null ? path : saveIn,
+                                saved -> dialog.say("the former directory is saved in " + saved),
                                 parent.operator().name(),
                                 parent.operator().reason()));
                 dialog.say(nextSteps(recovery));
             }
             parent.output().item(found);
         }
+    }
+
+    private static Doubt doubtOf(Risk risk) {
+        return switch (risk) {
+            case EMPTY_SOURCE -> Doubt.EMPTY_SOURCE;
+            case OUTDATED_SOURCE -> Doubt.OUTDATED_SOURCE;
+            case RUNNING_MEMBERS -> Doubt.RUNNING_MEMBERS;
+        };
     }
 
     private static String loss(ClusterRecovery recovery) {
