@@ -5,6 +5,7 @@ import io.quorate.QuorateException;
 import io.quorate.embedded.member.EnsembleDirectory;
 import io.quorate.embedded.member.EnsembleLoop;
 import io.quorate.embedded.member.HeapBudget;
+import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.member.MemberSettings;
 import io.quorate.embedded.member.MemberSlot;
@@ -91,6 +92,7 @@ final class Host implements ServedEnsemble {
     // The running members without those that a test has paused. The loop drives only these.
     private volatile List<Member> reachable = List.of();
     private volatile RemovalDelays removalDelays = RemovalDelays.DEFAULT;
+    private volatile boolean clientsClosed;
     private volatile boolean ending;
 
     /**
@@ -285,6 +287,22 @@ final class Host implements ServedEnsemble {
         @Override
         public long nanosToTimer() {
             return frontEnd.nanosToTimer(frontEnd.roundNanos());
+        }
+
+        @Override
+        public void halt(Error cause) {
+            // The error may end each round before it reaches the members or the command of close(). Do their part here.
+            if (clientsClosed) {
+                ending = true;
+            }
+            String reason = "an error repeats on its loop: " + cause;
+            for (Member member : running) {
+                if (!member.lifecycle().isOver() && member.lifecycle() != Lifecycle.CLOSING) {
+                    member.halt(reason);
+                }
+                member.runOnce();
+            }
+            supervisor.started.completeExceptionally(new IllegalStateException(reason, cause));
         }
 
         @Override
@@ -543,11 +561,15 @@ final class Host implements ServedEnsemble {
         try {
             frontEnd.leave();
             EmbeddedBackend.closeAll(List.copyOf(clients));
+            clientsClosed = true;
             frontEnd.submit(() -> {
                 ending = true;
                 paused.clear();
-                updateMembers();
-                running.forEach(how);
+                try {
+                    updateMembers();
+                } finally {
+                    running.forEach(how);
+                }
             });
             interrupted |= joinThreads(closeNetwork);
             if (loop.liveThread() != null) {

@@ -369,8 +369,6 @@ final class MemberSupervisor extends Supervisor {
     @Override
     void update(List<Member> running) {
         if (running.isEmpty()) {
-            ready = false;
-            joined = false;
             publish(alone(MemberStatus.stopped(config.id())), false, true);
         }
         running.forEach(member -> {
@@ -457,6 +455,10 @@ final class MemberSupervisor extends Supervisor {
     }
 
     private void publish(Known now, boolean nowServing, boolean nowOver) {
+        if (nowOver) {
+            ready = false;
+            joined = false;
+        }
         known = now;
         lock.lock();
         try {

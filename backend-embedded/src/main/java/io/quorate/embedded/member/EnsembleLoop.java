@@ -67,6 +67,9 @@ public final class EnsembleLoop implements Runnable, Driving {
         /** Returns in how many nanoseconds a timer is due, {@link Long#MAX_VALUE} if there is none. */
         long nanosToTimer();
 
+        /** Halts the members because errors repeat, and reports why. Called again for each further error. */
+        default void halt(Error cause) {}
+
         /** Returns whether the thread may end. */
         boolean isDone();
     }
@@ -90,6 +93,7 @@ public final class EnsembleLoop implements Runnable, Driving {
     private volatile long promisedUntil;
 
     // The lock guards the remaining fields.
+    private final RepeatedErrors errors;
     private long nextTick;
 
     /** Whether a helper has run since the loop's thread last considered background work. */
@@ -106,6 +110,7 @@ public final class EnsembleLoop implements Runnable, Driving {
         this.work = work;
         this.tickNanos = tickNanos;
         this.monotonicNanos = monotonicNanos;
+        this.errors = new RepeatedErrors(tickNanos);
         this.nextTick = monotonicNanos.getAsLong() + tickNanos;
         this.wakesAt = nextTick;
         this.promisedUntil = nextTick - tickNanos;
@@ -254,13 +259,17 @@ public final class EnsembleLoop implements Runnable, Driving {
 
     /**
      * No failure may end the loop's thread, or keep a caller that helps from its result: all members and sessions
-     * depend on it.
+     * depend on it. If errors repeat, the members halt, and the loop continues so that they and the sessions can end.
      */
     private void continueAfter(Throwable failure) {
         try {
-            log.error("{} continues after a failure", thread.getName(), failure);
+            if (failure instanceof Error error && errors.add(monotonicNanos.getAsLong())) {
+                work.halt(error);
+            } else {
+                log.error("{} continues after a failure", thread.getName(), failure);
+            }
         } catch (Throwable again) {
-            // There is not even memory for the report.
+            // There is not even memory for the report. The next error tries again.
         }
     }
 
