@@ -34,6 +34,7 @@
   <!-- These are published. The profile "development" has the others. -->
   <modules>
     <module>recipes</module>
+    <module>recipes-incubating</module>
     <module>testing/backend-kit</module>
     <module>tools/backup</module>
     <module>backend-embedded</module>
@@ -146,6 +147,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-recipes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-recipes-incubating</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

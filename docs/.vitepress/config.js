@@ -10,6 +10,7 @@ const sources = sourcePages(base)
 const javadoc = [
   'recipes', 'backend-postgres', 'backend-embedded', 'backend-remote', 'spring-boot-starter', 'spring-cloud', 'testing',
   'spring-boot-test', 'micrometer', 'shedlock', 'resilience4j', 'spring-integration', 'inspector', 'backup', 'backend-kit',
+  'recipes-incubating',
 ].map((name) => ({ text: name, link: `/javadoc/quorate-${name}/index.html`, target: '_self' }))
 
 /** Returns the headings and lists of the first page, so that the site and the repository have the same contents. */

@@ -40,6 +40,11 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
+        <artifactId>quorate-recipes-incubating</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
         <artifactId>quorate-backend-kit</artifactId>
         <version>${project.version}</version>
       </dependency>

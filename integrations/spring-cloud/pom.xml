@@ -43,6 +43,10 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-spring-boot-starter</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-recipes-incubating</artifactId>
+    </dependency>
 
     <!-- The application brings everything below, and decides on the versions. -->
     <dependency>

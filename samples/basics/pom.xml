@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
+      <artifactId>quorate-recipes-incubating</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
       <artifactId>quorate-backend-embedded</artifactId>
     </dependency>
     <dependency>

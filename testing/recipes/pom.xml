@@ -12,7 +12,7 @@
   <artifactId>quorate-recipe-tests</artifactId>
 
   <name>Quorate recipe tests</name>
-  <description>The contracts of the recipes, which each backend runs, and all tests of the recipes on the model backend.</description>
+  <description>The contracts of the recipes, which each backend runs, and most tests of the recipes on the model backend.</description>
 
   <properties>
     <unpublished>true</unpublished>
@@ -23,6 +23,10 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-backend-kit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-recipes-incubating</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -92,6 +96,7 @@
               <crossModule>true</crossModule>
               <additionalClasspathElements>
                 <element>${maven.multiModuleProjectDirectory}/recipes/target/test-classes</element>
+                <element>${maven.multiModuleProjectDirectory}/recipes-incubating/target/test-classes</element>
               </additionalClasspathElements>
             </configuration>
           </plugin>

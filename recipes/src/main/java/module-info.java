@@ -31,24 +31,18 @@ module io.quorate.recipes {
             io.quorate.backup;
     exports io.quorate.config.storage to
             io.quorate.backup;
-    exports io.quorate.queue.internal to
-            io.quorate.backup;
-    exports io.quorate.barrier;
     exports io.quorate.breaker;
     exports io.quorate.breaker.guard;
     exports io.quorate.breaker.sharing to
             io.quorate.resilience4j;
     exports io.quorate.config;
     exports io.quorate.config.jackson;
-    exports io.quorate.discovery;
     exports io.quorate.group;
     exports io.quorate.job;
     exports io.quorate.leader;
     exports io.quorate.lease;
     exports io.quorate.lock;
-    exports io.quorate.queue;
     exports io.quorate.recipe;
-    exports io.quorate.shard;
     exports io.quorate.value;
 
     uses io.quorate.spi.BackendProvider;

@@ -3,8 +3,6 @@ package io.quorate;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.barrier.DistributedBarrier;
-import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.sharing.BreakerProjection;
@@ -12,8 +10,6 @@ import io.quorate.client.AdminRequests;
 import io.quorate.client.PlaceSurvey;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.storage.ConfigCatalog;
-import io.quorate.discovery.ServiceRegistration;
-import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
 import io.quorate.job.JobSnapshot;
@@ -26,13 +22,9 @@ import io.quorate.lease.WaitQueue;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.queue.TaskQueue;
-import io.quorate.queue.TaskQueueSnapshot;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
-import io.quorate.shard.ShardMap;
-import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.OpenSession;
@@ -52,7 +44,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The operations for operators and their tools: they list and watch all recipes, and take locks and sessions away from
+ * The operations for operators and their tools: they list and watch recipes, and take locks and sessions away from
  * their owners. {@link Quorate#admin()} returns the instance of a client. Safe for use by many threads.
  *
  * <p>A blocking method returns at the latest after the operation timeout. If the time is over, a read throws
@@ -78,15 +70,15 @@ public final class Admin implements RecipeHost {
         GROUP,
         /** See {@link Quorate#startJob}. */
         JOB,
-        /** See {@link ShardOwner}. */
+        /** See {@code ShardOwner} in {@code quorate-recipes-incubating}. */
         SHARDS,
-        /** See {@link ServiceRegistration}. */
+        /** See {@code ServiceRegistration} in {@code quorate-recipes-incubating}. */
         SERVICE,
-        /** See {@link TaskQueue}. */
+        /** See {@code TaskQueue} in {@code quorate-recipes-incubating}. */
         TASK_QUEUE,
-        /** See {@link DistributedCountDownLatch}. */
+        /** See {@code DistributedCountDownLatch} in {@code quorate-recipes-incubating}. */
         LATCH,
-        /** See {@link DistributedBarrier}. */
+        /** See {@code DistributedBarrier} in {@code quorate-recipes-incubating}. */
         BARRIER,
         /** See {@link Quorate#atomicLong}. */
         ATOMIC_LONG,
@@ -240,11 +232,12 @@ public final class Admin implements RecipeHost {
             case LEADERSHIP -> List.of(LeaderElection.ROOT);
             case GROUP -> List.of(Membership.ROOT);
             case JOB -> List.of(ScheduledJob.QUEUES, ScheduledJob.ROOT);
-            case SHARDS -> List.of(ShardOwner.ROOT);
-            case SERVICE -> List.of(ServiceRegistration.ROOT);
-            case TASK_QUEUE -> List.of(TaskQueue.ROOT);
-            case LATCH -> List.of(DistributedCountDownLatch.ROOT);
-            case BARRIER -> List.of(DistributedBarrier.ROOT);
+            // This module cannot see the incubating recipes. CatalogContract checks that these are their roots.
+            case SHARDS -> List.of(Key.of("/shards"));
+            case SERVICE -> List.of(Key.of("/services"));
+            case TASK_QUEUE -> List.of(Key.of("/tasks"));
+            case LATCH -> List.of(Key.of("/latches"));
+            case BARRIER -> List.of(Key.of("/barriers"));
             case ATOMIC_LONG -> List.of(DistributedAtomicLong.ROOT);
             case ATOMIC_VALUE -> List.of(AtomicValue.ROOT);
             case ID_GENERATOR -> List.of(IdGenerator.ROOT);
@@ -415,34 +408,6 @@ public final class Admin implements RecipeHost {
      */
     public Watcher<SortedMap<String, GroupSnapshot>> watchGroups() {
         return Membership.watchAll(context);
-    }
-
-    /**
-     * Watches all task queues that have tasks or consumers, by their names. The state contains no payloads, but the
-     * backend sends them to this client.
-     *
-     * @throws SessionClosedException if the client is closed
-     */
-    public Watcher<SortedMap<String, TaskQueueSnapshot>> watchTaskQueues() {
-        return TaskQueue.watchAll(context);
-    }
-
-    /**
-     * Watches all services that have instances, by their names.
-     *
-     * @throws SessionClosedException if the client is closed
-     */
-    public Watcher<SortedMap<String, ServiceSnapshot>> watchServices() {
-        return ServiceRegistration.watchAll(context);
-    }
-
-    /**
-     * Watches which instance owns which shard of all services with shards, by their names.
-     *
-     * @throws SessionClosedException if the client is closed
-     */
-    public Watcher<SortedMap<String, ShardMap>> watchShards() {
-        return ShardOwner.watchAll(context);
     }
 
     /**

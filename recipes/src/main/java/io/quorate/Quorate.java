@@ -7,7 +7,6 @@ import io.quorate.breaker.sharing.BreakerRegistry;
 import io.quorate.client.ClientLifecycle;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigWatcher;
-import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
 import io.quorate.internal.Durations;
@@ -65,7 +64,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>Each stable recipe has one method here, with default settings. For other settings, use the builder of its
  * interface, as in {@code DistributedLock.builder("orders").suspensionPolicy(policy).build(quorate)}. Shards, task
- * queues, service discovery, latches and barriers are incubating, and have only their own builders and factory methods.
+ * queues, service discovery, latches and barriers are in {@code quorate-recipes-incubating}.
  *
  * <p>{@link #close()} releases all that is held, once the tasks of elections, jobs, shards and locks have ended. From
  * then on, each method of the client or of a recipe that begins work throws {@link SessionClosedException}, or fails
@@ -366,9 +365,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     /**
      * Closes the client as {@link #closeAsync()} does and waits for its threads to end: for the tasks of elections as
      * long as their {@linkplain LeaderElection.Builder#closeTimeout close timeout}, for registrations as long as their
-     * {@linkplain ServiceRegistration.Builder#drainTime drain time}, and for anything else that still runs until the
-     * operation timeout is over. It interrupts the tasks of {@link Acquirable#run}, and releases their locks after
-     * them.
+     * drain time, and for anything else that still runs until the operation timeout is over. It interrupts the tasks of
+     * {@link Acquirable#run}, and releases their locks after them.
      *
      * <p>Callable from any thread; from a callback, a task or an event loop it does not wait. With the backend down it
      * returns after the connection timeout at most; the backend then frees what was held when the session expires

@@ -1,8 +1,8 @@
 package io.quorate.job;
 
-import io.quorate.internal.UserCode;
 import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.LeaseTask;
+import io.quorate.recipe.UserCode;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,7 +1,7 @@
 package io.quorate.leader;
 
-import io.quorate.internal.UserCode;
 import io.quorate.lease.LeaseTask;
+import io.quorate.recipe.UserCode;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

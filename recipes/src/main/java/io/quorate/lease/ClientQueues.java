@@ -1,6 +1,6 @@
 package io.quorate.lease;
 
-import io.quorate.internal.ClientResources;
+import io.quorate.recipe.ClientResources;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Session;
 import java.util.Map;

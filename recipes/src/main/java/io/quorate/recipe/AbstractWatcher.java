@@ -11,7 +11,6 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
-import io.quorate.internal.UserCode;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Watch;

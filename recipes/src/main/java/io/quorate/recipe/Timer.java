@@ -46,6 +46,11 @@ public final class Timer {
         this.executor = requireNonNull(executor, "executor");
     }
 
+    /** Limits a duration to a century, so that adding it to a time in nanoseconds cannot overflow. */
+    public static Duration capped(Duration duration) {
+        return Durations.capped(duration);
+    }
+
     /**
      * Replaces the task.
      *

@@ -8,7 +8,6 @@ import io.quorate.Entry;
 import io.quorate.ForAuthors;
 import io.quorate.Guard;
 import io.quorate.Key;
-import io.quorate.internal.UserCode;
 import io.quorate.spi.Read;
 import java.util.List;
 import java.util.Optional;

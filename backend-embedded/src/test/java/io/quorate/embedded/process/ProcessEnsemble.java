@@ -131,7 +131,8 @@ final class ProcessEnsemble implements AutoCloseable {
         }
         // The libraries stay. The jars come first, so that their program replaces the present one.
         String others = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .filter(entry -> !entry.matches(".*(recipes|backup|backend-embedded)/target/(classes|quorate-[^/]*)"))
+                .filter(entry ->
+                        !entry.matches(".*(recipes|incubating|backup|backend-embedded)/target/(classes|quorate-[^/]*)"))
                 .collect(Collectors.joining(File.pathSeparator));
         releases.put(id, jars + File.pathSeparator + others);
     }

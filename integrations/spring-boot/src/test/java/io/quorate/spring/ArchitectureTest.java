@@ -27,7 +27,6 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.quorate.lock",
                 "io.quorate.micrometer",
                 "io.quorate.postgres",
-                "io.quorate.shard",
                 "io.quorate.recipe",
                 "io.quorate.spi..",
                 "io.quorate.internal",

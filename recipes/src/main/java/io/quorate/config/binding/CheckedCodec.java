@@ -3,7 +3,7 @@ package io.quorate.config.binding;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.internal.UserCode;
+import io.quorate.recipe.UserCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -2,7 +2,7 @@ package io.quorate.config.binding;
 
 import io.quorate.config.binding.TextValue.Kind;
 import io.quorate.internal.KeySpelling;
-import io.quorate.internal.UserCode;
+import io.quorate.recipe.UserCode;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;

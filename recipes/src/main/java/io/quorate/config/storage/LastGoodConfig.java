@@ -1,7 +1,7 @@
 package io.quorate.config.storage;
 
 import io.quorate.config.ConfigPublisher.Content;
-import io.quorate.internal.LastGoodFile;
+import io.quorate.recipe.LastGoodFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;

@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 
 /**
- * Gives the authors of backends Quorate's helpers for escaping text, logging and durations.
+ * Gives the authors of backends and recipes Quorate's helpers for escaping text, logging and durations.
  *
  * <p>Keys, names and the messages of a server are foreign text. A line break in one of them could forge a log line.
  * {@link io.quorate.QuorateException} escapes its own message.
@@ -27,6 +27,11 @@ public final class BackendText {
     /** Escapes control characters and invisible ones, and cuts the text after 4,000 characters. */
     public static String printable(String text) {
         return Printable.printable(text);
+    }
+
+    /** Returns whether a string has no character that {@link #printable} would escape. */
+    public static boolean isPrintable(String text) {
+        return Printable.isPrintable(text);
     }
 
     /** Returns the text for the {@code toString()} of a public record, with foreign text escaped. */

@@ -47,9 +47,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     private static final Map<String, String> BUILDS_ON = Map.of(
             "breaker", "config",
             "config", "value",
-            "discovery", "group",
-            "job", "leader",
-            "shard", "leader");
+            "job", "leader");
 
     @Override
     protected Class<?> mainClass() {

@@ -63,7 +63,7 @@ final class HostileShop implements AutoCloseable {
                 .metadata(Map.of("note", TEXT))
                 .drainTime(Duration.ZERO)
                 .start(client);
-        await(client.admin().watchServices(), all -> !all.isEmpty());
+        await(ServiceRegistration.watchAll(client), all -> !all.isEmpty());
         startWork();
         configure();
         TaskQueue tasks = TaskQueue.builder(NAME).maxDeliveries(1).build(client);
@@ -72,7 +72,7 @@ final class HostileShop implements AutoCloseable {
             tasks.take(LIMIT).close();
         }
         await(
-                client.admin().watchTaskQueues(),
+                TaskQueue.watchAll(client),
                 all -> all.values().stream().anyMatch(queue -> queue.setAside().size() == 2));
         ids = Map.of(
                 "TOKEN", Long.toString(token),

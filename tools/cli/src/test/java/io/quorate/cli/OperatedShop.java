@@ -58,12 +58,12 @@ final class OperatedShop implements AutoCloseable {
         invoices.put(Bytes.utf8("invoice"));
         invoices.take(WAIT_LIMIT).close();
         await(
-                client.admin().watchTaskQueues(),
+                TaskQueue.watchAll(client),
                 all -> all.values().stream().anyMatch(queue -> !queue.setAside().isEmpty()));
         ServiceRegistration.builder("checkout", new Endpoint("10.0.0.1", 8443))
                 .drainTime(Duration.ZERO)
                 .start(client);
-        await(client.admin().watchServices(), all -> !all.isEmpty());
+        await(ServiceRegistration.watchAll(client), all -> !all.isEmpty());
     }
 
     private ScheduledJob startJob(String name) throws InterruptedException {

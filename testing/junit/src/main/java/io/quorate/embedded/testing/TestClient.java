@@ -2,7 +2,7 @@ package io.quorate.embedded.testing;
 
 import io.quorate.Quorate;
 import io.quorate.embedded.session.EmbeddedBackend;
-import io.quorate.internal.ClientResources;
+import io.quorate.recipe.ClientResources;
 
 /**
  * A client that the extension has created.

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.Location;
 import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.Quorate;
@@ -20,6 +19,7 @@ import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.queue.TaskQueue;
+import io.quorate.recipes.testing.RecipeModules;
 import io.quorate.support.Gate;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.DistributedAtomicLong;
@@ -128,10 +128,8 @@ class NoFalseLeakTest {
     @Test
     @Gate
     void eachRecipeWithoutCloseHasARow() {
-        Location recipes =
-                Location.of(Quorate.class.getProtectionDomain().getCodeSource().getLocation());
         List<String> withoutClose = new ClassFileImporter()
-                .importLocations(List.of(recipes)).stream()
+                .importUrls(RecipeModules.all()).stream()
                         .filter(type ->
                                 type.isInterface() && type.tryGetField("ROOT").isPresent())
                         .filter(type -> !type.isAssignableTo(AutoCloseable.class))

@@ -2,7 +2,6 @@ package io.quorate.recipes.testing;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.quorate.ForAuthors;
-import io.quorate.Quorate;
 import io.quorate.QuorateListener;
 import io.quorate.config.ConfigCodec;
 import io.quorate.recipe.RecipeHost;
@@ -34,7 +33,7 @@ public final class CallbackMethods {
     /** Returns the methods that need a row, such as {@code Watcher.onChange}. */
     public static List<String> all() {
         return new ClassFileImporter()
-                .importUrl(Quorate.class.getProtectionDomain().getCodeSource().getLocation()).stream()
+                .importUrls(RecipeModules.all()).stream()
                         .filter(type -> !type.getPackageName().matches(".*\\.(internal|client|spi)\\b.*"))
                         .filter(type ->
                                 !type.getPackageName().matches(".*\\.(config\\..*|breaker\\.(circuit|sharing))"))

@@ -140,7 +140,7 @@ public abstract class CatalogContract extends RecipeContract {
         Watcher<SortedMap<String, JobSnapshot>> jobs = operator.admin().watchJobs();
         Watcher<SortedMap<String, QueueView>> turns = operator.admin().watchQueues(Kind.JOB);
         Watcher<SortedMap<String, GroupSnapshot>> groups = operator.admin().watchGroups();
-        Watcher<SortedMap<String, ShardMap>> shards = operator.admin().watchShards();
+        Watcher<SortedMap<String, ShardMap>> shards = ShardOwner.watchAll(operator);
         Watcher<SortedMap<String, ConfigPublisher.Overview>> configs =
                 operator.admin().watchConfigs();
         Watcher<SortedMap<String, List<Instance>>> instances = operator.admin().watchConfigInstances();

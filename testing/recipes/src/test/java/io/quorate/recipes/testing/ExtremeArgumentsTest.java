@@ -16,6 +16,7 @@ import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReference;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Modifier;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,12 +132,7 @@ final class ExtremeArgumentsTest {
         }
     }
 
-    private static List<Executable> api() throws Exception {
-        Path location = Path.of(Quorate.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
+    private static List<Class<?>> exportedTypes(Path location) throws Exception {
         ModuleReference module = ModuleFinder.of(location).findAll().iterator().next();
         Set<String> exported = module.descriptor().exports().stream()
                 .filter(exports -> !exports.isQualified())
@@ -154,6 +150,14 @@ final class ExtremeArgumentsTest {
                     types.add(Class.forName(name, false, Quorate.class.getClassLoader()));
                 }
             }
+        }
+        return types;
+    }
+
+    private static List<Executable> api() throws Exception {
+        List<Class<?>> types = new ArrayList<>();
+        for (URL location : RecipeModules.all()) {
+            types.addAll(exportedTypes(Path.of(location.toURI())));
         }
         return types.stream()
                 .filter(ExtremeArgumentsTest::isForApplications)

@@ -2,6 +2,7 @@ package io.quorate.cli.recipes;
 
 import io.quorate.Quorate;
 import io.quorate.cli.connect.Subcommand;
+import io.quorate.discovery.ServiceRegistration;
 import io.quorate.discovery.ServiceSnapshot;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,7 +23,7 @@ public final class ServicesCommand extends Subcommand implements Callable<Intege
     @Override
     public Integer call() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            Map<String, ServiceSnapshot> all = Queues.read(quorate.admin().watchServices());
+            Map<String, ServiceSnapshot> all = Queues.read(ServiceRegistration.watchAll(quorate));
             if (name == null) {
                 parent.output()
                         .rows(all.entrySet().stream()

@@ -4,6 +4,7 @@ import io.quorate.Quorate;
 import io.quorate.cli.connect.Subcommand;
 import io.quorate.lease.Contender;
 import io.quorate.shard.ShardMap;
+import io.quorate.shard.ShardOwner;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class ShardsCommand extends Subcommand implements Callable<Integer>
     @Override
     public Integer call() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            Map<String, ShardMap> all = Queues.read(quorate.admin().watchShards());
+            Map<String, ShardMap> all = Queues.read(ShardOwner.watchAll(quorate));
             List<Map<String, Object>> rows = new ArrayList<>();
             if (name == null) {
                 all.forEach((service, map) -> rows.add(summary(service, map)));

@@ -25,7 +25,7 @@ public final class TaskCommand extends Subcommand.Group {
     @Command(description = "Lists the task queues. The exit status is 1 if a task was set aside.")
     int list() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            Map<String, TaskQueueSnapshot> all = Queues.read(quorate.admin().watchTaskQueues());
+            Map<String, TaskQueueSnapshot> all = Queues.read(TaskQueue.watchAll(quorate));
             parent.output()
                     .rows(all.entrySet().stream()
                             .map(each -> summary(each.getKey(), each.getValue()))
@@ -87,7 +87,7 @@ public final class TaskCommand extends Subcommand.Group {
     }
 
     private static TaskQueue existing(Quorate quorate, String name) throws InterruptedException {
-        Set<String> known = Queues.read(quorate.admin().watchTaskQueues()).keySet();
+        Set<String> known = Queues.read(TaskQueue.watchAll(quorate)).keySet();
         if (!known.contains(name)) {
             throw new IllegalArgumentException(
                     "'" + name + "' has neither tasks nor consumers" + Names.hint(name, known));

@@ -1,10 +1,10 @@
 package io.quorate.spring.internal.calls;
 
 import io.quorate.Key;
-import io.quorate.internal.UserCode;
 import io.quorate.lease.AsyncRun;
 import io.quorate.lease.Lease;
 import io.quorate.recipe.Failures;
+import io.quorate.recipe.UserCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;

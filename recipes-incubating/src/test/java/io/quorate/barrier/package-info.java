@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.barrier;
+
+import org.jspecify.annotations.NullMarked;

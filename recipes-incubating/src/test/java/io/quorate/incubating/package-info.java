@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.incubating;
+
+import org.jspecify.annotations.NullMarked;
