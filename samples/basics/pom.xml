@@ -58,13 +58,12 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
     </dependency>
-
     <dependency>
-      <!-- The tests also run the samples on a real ZooKeeper server. -->
+      <!-- A real ZooKeeper server, for the README's sample and for the tests. -->
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-test</artifactId>
-      <scope>test</scope>
     </dependency>
+
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>

@@ -6,7 +6,7 @@ import java.util.Set;
 
 final class ArchitectureTest extends ArchitectureContract implements PublicTextContract {
     private static final Set<String> ALLOWED_PACKAGES = Set.of(
-            // For the samples of the migration and of the port for unmodified ZooKeeper clients.
+            // For the migration, the port for unmodified ZooKeeper clients, and a ZooKeeper server.
             "org.apache.curator..",
             "io.quorate..",
             "javax.sql",
@@ -16,16 +16,18 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     // Their pauses are those that a reader would write.
     private static final Set<String> CLOCK_READERS = Set.of(
             "io.quorate.samples.leader.LeaderOnlyJob",
+            "io.quorate.samples.leader.SendReports",
+            "io.quorate.samples.quorum.Application",
             "io.quorate.samples.breaker.GuardedStore",
             "io.quorate.samples.breaker.ReconfiguredBreaker",
             // Stamps entries for display.
             "io.quorate.samples.backend.MemoryTree");
     private static final Set<String> THREAD_OWNERS = Set.of(
             "io.quorate.samples.lock.HangingTask",
-            "io.quorate.samples.quorum.CountingMember",
-            "io.quorate.samples.quorum.MemberProcess",
+            "io.quorate.samples.quorum.InstanceProcess",
             "io.quorate.samples.barrier.LoadTest");
-    private static final Set<String> RANDOM_SOURCES = Set.of("io.quorate.samples.support.MemberFiles");
+    private static final Set<String> RANDOM_SOURCES =
+            Set.of("io.quorate.samples.support.MemberFiles", "io.quorate.samples.quorum.ThreeProcesses");
 
     @Override
     protected Set<String> allowedPackages() {

@@ -32,9 +32,9 @@ final class BadArgumentTest {
     }
 
     @Test
-    void threeProcessesTakeNoArguments() {
+    void threeProcessesRefuseAPrivateQuorum() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> ThreeProcesses.main(new String[] {"1.properties", "2.properties"}))
-                .withMessageContaining("takes no arguments");
+                .isThrownBy(() -> ThreeProcesses.main(new String[] {"embedded:"}))
+                .withMessageContaining("one URI that three processes can share");
     }
 }

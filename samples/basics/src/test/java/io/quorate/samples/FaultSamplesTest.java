@@ -9,6 +9,7 @@ import io.quorate.samples.shard.ShardedStore;
 import io.quorate.samples.support.MemberFiles;
 import io.quorate.support.Full;
 import java.util.List;
+import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.Test;
 
 /** Runs the samples that start members or processes of their own, and checks their output. */
@@ -16,14 +17,38 @@ import org.junit.jupiter.api.Test;
 final class FaultSamplesTest {
 
     @Test
-    void threeProcessesGoOnWithoutTheLeaderThatWasKilledWhileItHeldTheLock() throws Exception {
+    void threeProcessesSurviveTheLeaderOfTheirQuorum() throws Exception {
         List<String> lines = Output.ofTimeline(() -> ThreeProcesses.main(new String[0]));
 
-        int kill = Output.indexOf(lines, "demo kills member ");
-        String killed = lines.get(kill).substring("demo kills ".length(), "demo kills member N".length());
+        assertSurvivedTheCrash(lines);
+        assertThat(lines).contains(killed(lines) + " orders the writes of the quorum");
+    }
+
+    @Test
+    void threeProcessesStartAZooKeeperServer() throws Exception {
+        assertSurvivedTheCrash(Output.ofTimeline(() -> ThreeProcesses.main(new String[] {"zookeeper"})));
+    }
+
+    @Test
+    void threeProcessesRunTwiceOnOneUri() throws Exception {
+        try (TestingServer server = new TestingServer()) {
+            String[] args = {"zookeeper://" + server.getConnectString() + "/shop"};
+
+            assertSurvivedTheCrash(Output.ofTimeline(() -> ThreeProcesses.main(args)));
+            assertSurvivedTheCrash(Output.ofTimeline(() -> ThreeProcesses.main(args)));
+        }
+    }
+
+    private static String killed(List<String> lines) {
+        return lines.get(Output.indexOf(lines, "demo kills ")).split(" ", -1)[2];
+    }
+
+    private static void assertSurvivedTheCrash(List<String> lines) {
+        int kill = Output.indexOf(lines, "demo kills ");
+        String killed = killed(lines);
         assertThat(lines.subList(0, kill)).anyMatch(line -> line.startsWith(killed + " holds the lock with token "));
         assertThat(lines.subList(kill + 1, lines.size()))
-                .anyMatch(line -> line.endsWith(" is elected as the leader") && !line.startsWith(killed))
+                .anyMatch(line -> line.contains(" leads in term ") && !line.startsWith(killed))
                 .noneMatch(line -> line.startsWith(killed + " counts"))
                 .endsWith("demo has reached 9: nothing was lost, nothing happened twice");
         assertThat(Output.processes(lines))

@@ -13,7 +13,7 @@ final class Output {
     /** How many characters of a line of the timeline are the time. */
     private static final int TIME_COLUMN = "  0.00 s  ".length();
 
-    private static final Pattern PROCESS = Pattern.compile("\\w+(?: \\d)? is process (\\d+).*");
+    private static final Pattern PROCESS = Pattern.compile("\\S+ is process (\\d+).*");
 
     private Output() {}
 

@@ -28,6 +28,7 @@ import io.quorate.samples.job.ScheduledReport;
 import io.quorate.samples.leader.FirstLatch;
 import io.quorate.samples.leader.LeaderAddress;
 import io.quorate.samples.leader.LeaderOnlyJob;
+import io.quorate.samples.leader.SendReports;
 import io.quorate.samples.lock.FirstLock;
 import io.quorate.samples.lock.GuardedWrite;
 import io.quorate.samples.lock.HangingTask;
@@ -140,15 +141,6 @@ final class SamplesTest {
 
     @ParameterizedTest
     @MethodSource("backends")
-    void programOfTheReadmeGetsItsLock(String uri) throws Exception {
-        assertThat(Output.of(() -> ShipOrder.main(new String[] {uri})))
-                .singleElement()
-                .asString()
-                .matches("No other process ships order 42. Fencing token: \\d+");
-    }
-
-    @ParameterizedTest
-    @MethodSource("backends")
     void guardedWriteSucceedsUnderItsLock(String uri) throws Exception {
         assertThat(comparable(Output.of(() -> GuardedWrite.main(new String[] {uri}))))
                 .containsExactly("Packed order 42 under token N");
@@ -185,6 +177,7 @@ final class SamplesTest {
                 Arguments.of("/locks", "orders/42", (Sample) FirstLock::main),
                 Arguments.of("/locks", "orders/42", (Sample) ShipOrder::main),
                 Arguments.of("/leaders", "reports", (Sample) LeaderOnlyJob::main),
+                Arguments.of("/leaders", "reports", (Sample) SendReports::main),
                 Arguments.of("/own-locks", "printer", (Sample) OwnLock::main));
     }
 

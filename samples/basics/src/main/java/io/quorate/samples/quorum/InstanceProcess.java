@@ -5,45 +5,53 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** A process with one member, whose lines arrive in a queue in which they meet those of the others. */
-final class MemberProcess implements AutoCloseable {
+/** The process of one {@link Instance}. Its lines arrive in a queue that all processes share. */
+final class InstanceProcess implements AutoCloseable {
 
     /** A line that a process printed, or the end of its output. */
-    record Line(MemberProcess from, String text, boolean isLast) {}
+    record Line(InstanceProcess from, String text, boolean isLast) {}
 
     /** The last line of a process that has ended in good order. */
     static final String ENDED_WELL = "has ended with exit status 0";
 
-    private final int id;
+    private final String name;
     private final Process process;
 
-    private MemberProcess(int id, Process process) {
-        this.id = id;
+    private InstanceProcess(String name, Process process) {
+        this.name = name;
         this.process = process;
     }
 
-    static MemberProcess start(int id, Path properties, BlockingQueue<Line> lines) throws IOException {
-        Process process = JavaProcess.builder(List.of(
-                        // Warnings about the killed member would interrupt the story.
-                        "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
-                        CountingMember.class.getName(),
-                        properties.toString()))
-                .redirectErrorStream(true)
-                .start();
-        MemberProcess member = new MemberProcess(id, process);
-        Thread reader = new Thread(() -> member.readInto(lines), member.name());
+    /** Starts an {@link Instance} with its name and its further arguments. */
+    static InstanceProcess start(String name, List<String> arguments, BlockingQueue<Line> lines) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                // A short program starts sooner with the simple compiler.
+                "-XX:TieredStopAtLevel=1",
+                // Warnings about the killed process would interrupt the story.
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
+                Instance.class.getName(),
+                name));
+        command.addAll(arguments);
+        Process process = JavaProcess.builder(command).redirectErrorStream(true).start();
+        InstanceProcess instance = new InstanceProcess(name, process);
+        Thread reader = new Thread(() -> instance.readInto(lines), name);
         reader.setDaemon(true);
         reader.start();
-        return member;
+        return instance;
     }
 
     String name() {
-        return "member " + id;
+        return name;
+    }
+
+    void send(String command) throws IOException {
+        process.getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
+        process.getOutputStream().flush();
     }
 
     /** Kills it as {@code kill -9} does, so that it releases nothing. */

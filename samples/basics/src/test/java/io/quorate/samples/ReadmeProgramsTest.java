@@ -1,0 +1,60 @@
+package io.quorate.samples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.support.Gate;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.spi.ToolProvider;
+import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Copies each program of the README into an empty directory, compiles it, and runs it on two backends. */
+@Gate
+final class ReadmeProgramsTest {
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "ShipOrder, No other process ships order 42. Fencing token: \\d+",
+        "SendReports, Only the leader sends reports",
+        "SizePool, Pool\\[size=16]",
+        "CallBank, Calls the bank"
+    })
+    void copiedProgramRuns(String name, String output, @TempDir Path directory) throws Exception {
+        compile(Files.writeString(directory.resolve(name + ".java"), program(name)));
+
+        URL[] classes = {directory.toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(classes, getClass().getClassLoader());
+                TestingServer server = new TestingServer()) {
+            Method main = loader.loadClass(name).getMethod("main", String[].class);
+            String zooKeeper = "zookeeper://" + server.getConnectString() + "/shop?connectionTimeout=60s";
+
+            assertThat(run(main)).singleElement().asString().matches(output);
+            assertThat(run(main, zooKeeper)).singleElement().asString().matches(output);
+        }
+    }
+
+    private static String program(String name) {
+        return Page.read(Page.ROOT.resolve("README.md")).blocks("java").stream()
+                .filter(block -> block.contains("public class " + name + " "))
+                .findAny()
+                .orElseThrow();
+    }
+
+    private static void compile(Path source) {
+        String classPath = System.getProperty("java.class.path");
+        ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
+        assertThat(javac.run(System.out, System.err, "-proc:none", "-cp", classPath, source.toString()))
+                .isZero();
+    }
+
+    private static List<String> run(Method main, String... args) throws Exception {
+        return Output.of(() -> main.invoke(null, (Object) args));
+    }
+}
