@@ -54,9 +54,11 @@ final class GuideTest {
         List<Path> pages = new ArrayList<>(files(Page.DOCS, ".md"));
         pages.addAll(files(Page.ROOT.resolve("samples"), ".md"));
         try (Stream<Path> files = Files.list(Page.ROOT)) {
-            files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+            files.map(file -> Files.isDirectory(file) ? file.resolve("README.md") : file)
+                    .filter(file -> file.toString().endsWith(".md") && Files.exists(file))
+                    .forEach(pages::add);
         }
-        return pages.stream().sorted().map(Page::read);
+        return pages.stream().distinct().sorted().map(Page::read);
     }
 
     static Stream<Page> guide() throws IOException {
