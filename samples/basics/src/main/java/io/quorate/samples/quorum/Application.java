@@ -101,7 +101,8 @@ final class Application {
 
     private int read() throws InterruptedException {
         return quorate.get(COUNT)
-                .map(entry -> Integer.parseInt(entry.value().utf8()))
+                .map(entry ->
+                        Integer.parseInt(entry.optionalValue().orElseThrow().utf8()))
                 .orElse(0);
     }
 

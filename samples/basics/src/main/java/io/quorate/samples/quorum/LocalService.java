@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLConnection;
@@ -12,7 +13,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** An HTTP service that fails until it is repaired. Thread-safe. */
 final class LocalService implements AutoCloseable {
 
-    private static final String HOST = "127.0.0.1";
     private static final int TIMEOUT_MILLIS = 5_000;
     private static final int NO_BODY = -1;
 
@@ -25,7 +25,8 @@ final class LocalService implements AutoCloseable {
     }
 
     static LocalService start() throws IOException {
-        LocalService service = new LocalService(HttpServer.create(new InetSocketAddress(HOST, 0), 0));
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        LocalService service = new LocalService(HttpServer.create(address, 0));
         service.server.createContext("/", service::answer);
         service.server.start();
         return service;
@@ -40,7 +41,7 @@ final class LocalService implements AutoCloseable {
     }
 
     String uri() {
-        return "http://" + HOST + ":" + server.getAddress().getPort() + "/";
+        return "http://localhost:" + server.getAddress().getPort() + "/";
     }
 
     int requests() {
