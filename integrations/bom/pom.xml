@@ -60,7 +60,7 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
-        <artifactId>quorate-testing</artifactId>
+        <artifactId>quorate-testing-junit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

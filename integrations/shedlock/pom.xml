@@ -120,7 +120,7 @@
       <dependencies>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-testing</artifactId>
+          <artifactId>quorate-testing-junit</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -34,7 +34,7 @@
     <!-- All that its tests need. -->
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-testing</artifactId>
+      <artifactId>quorate-testing-junit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>quorate-testing</artifactId>
+  <artifactId>quorate-testing-junit</artifactId>
 
   <name>Quorate testing</name>
   <description>Tests of applications on a quorum inside the test's process, with faults on command and virtual time.</description>

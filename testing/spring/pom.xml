@@ -53,7 +53,7 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-testing</artifactId>
+      <artifactId>quorate-testing-junit</artifactId>
     </dependency>
 
     <!-- The application brings everything below, and decides on the versions. -->

@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-testing</artifactId>
+      <artifactId>quorate-testing-junit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -15,19 +15,19 @@ module io.quorate.backend.embedded {
 
     // The testing module causes faults between the parts of an ensemble.
     exports io.quorate.embedded.log.disk to
-            io.quorate.testing;
+            io.quorate.testing.junit;
     exports io.quorate.embedded.member to
-            io.quorate.testing;
+            io.quorate.testing.junit;
     exports io.quorate.embedded.session to
-            io.quorate.testing;
+            io.quorate.testing.junit;
     exports io.quorate.embedded.transport to
-            io.quorate.testing;
+            io.quorate.testing.junit;
     exports io.quorate.embedded.tree to
-            io.quorate.testing;
+            io.quorate.testing.junit;
     exports io.quorate.embedded.tree.txn to
-            io.quorate.testing;
+            io.quorate.testing.junit;
     exports io.quorate.embedded.zab to
-            io.quorate.testing;
+            io.quorate.testing.junit;
 
     uses BackupProvider;
 

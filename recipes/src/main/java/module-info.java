@@ -20,7 +20,7 @@ module io.quorate.recipes {
     exports io.quorate.internal to
             io.quorate.backend.embedded,
             io.quorate.backup,
-            io.quorate.testing,
+            io.quorate.testing.junit,
             io.quorate.inspector,
             io.quorate.resilience4j,
             io.quorate.spring,

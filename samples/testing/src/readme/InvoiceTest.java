@@ -1,7 +1,7 @@
 import static org.junit.jupiter.api.Assertions.*;
 
 import io.quorate.*;
-import io.quorate.embedded.testing.*;
+import io.quorate.testing.junit.*;
 import java.util.*;
 import java.util.concurrent.CopyOnWriteArrayList;
 

@@ -1,5 +1,5 @@
 /** Tests of applications on an embedded ensemble that fails on command. */
-module io.quorate.testing {
+module io.quorate.testing.junit {
     requires transitive io.quorate.backend.embedded;
     requires java.sql;
     requires org.slf4j;
@@ -7,5 +7,5 @@ module io.quorate.testing {
     // Tests in virtual time need no test framework.
     requires static transitive org.junit.jupiter.api;
 
-    exports io.quorate.embedded.testing;
+    exports io.quorate.testing.junit;
 }

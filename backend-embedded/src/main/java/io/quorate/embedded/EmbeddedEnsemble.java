@@ -114,7 +114,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
     /**
      * Returns an ensemble in an environment that injects faults; it is not started. For
-     * {@code io.quorate.embedded.testing} only: the type of the argument is not exported.
+     * {@code io.quorate.testing.junit} only: the type of the argument is not exported.
      */
     @SuppressWarnings("exports")
     @ForAuthors

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.testing.EveryFault;
-import io.quorate.embedded.testing.QuorateTest;
-import io.quorate.embedded.testing.Sweep;
+import io.quorate.testing.junit.EveryFault;
+import io.quorate.testing.junit.QuorateTest;
+import io.quorate.testing.junit.Sweep;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.testing.Faults;
-import io.quorate.embedded.testing.QuorateTest;
-import io.quorate.embedded.testing.TestEnsemble;
 import io.quorate.support.Gate;
+import io.quorate.testing.junit.Faults;
+import io.quorate.testing.junit.QuorateTest;
+import io.quorate.testing.junit.TestEnsemble;
 import java.time.Duration;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;

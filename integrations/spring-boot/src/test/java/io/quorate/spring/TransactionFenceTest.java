@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.testing.VirtualEnsemble;
 import io.quorate.lease.Lease;
+import io.quorate.testing.junit.VirtualEnsemble;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

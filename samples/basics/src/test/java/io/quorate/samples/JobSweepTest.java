@@ -3,14 +3,14 @@ package io.quorate.samples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.testing.EveryFault;
-import io.quorate.embedded.testing.QuorateTest;
-import io.quorate.embedded.testing.Sweep;
 import io.quorate.job.JobRun;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.FencingGate;
 import io.quorate.support.Full;
+import io.quorate.testing.junit.EveryFault;
+import io.quorate.testing.junit.QuorateTest;
+import io.quorate.testing.junit.Sweep;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

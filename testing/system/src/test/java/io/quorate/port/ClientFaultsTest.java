@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.embedded.ZooKeeperPort;
-import io.quorate.embedded.testing.Fault;
-import io.quorate.embedded.testing.Faults;
-import io.quorate.embedded.testing.QuorateTest;
+import io.quorate.testing.junit.Fault;
+import io.quorate.testing.junit.Faults;
+import io.quorate.testing.junit.QuorateTest;
 import java.time.Duration;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;

@@ -2,7 +2,7 @@ package io.quorate.spring.breaker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.testing.VirtualEnsemble;
+import io.quorate.testing.junit.VirtualEnsemble;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

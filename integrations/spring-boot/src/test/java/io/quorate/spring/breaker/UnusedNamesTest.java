@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
-import io.quorate.embedded.testing.VirtualEnsemble;
+import io.quorate.testing.junit.VirtualEnsemble;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.quorate.spring.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.testing.Faults;
-import io.quorate.embedded.testing.QuorateTest;
+import io.quorate.testing.junit.Faults;
+import io.quorate.testing.junit.QuorateTest;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;

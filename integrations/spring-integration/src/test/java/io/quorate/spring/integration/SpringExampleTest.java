@@ -3,9 +3,9 @@ package io.quorate.spring.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.testing.QuorateTest;
 import io.quorate.spring.integration.example.Orders;
 import io.quorate.spring.integration.example.Orders.Shop;
+import io.quorate.testing.junit.QuorateTest;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -3,14 +3,14 @@ package io.quorate.samples.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.testing.EveryFault;
-import io.quorate.embedded.testing.Sweep;
 import io.quorate.lease.LockLease;
 import io.quorate.postgres.PostgresBackend;
 import io.quorate.postgres.PostgresFence;
 import io.quorate.spi.Backend;
 import io.quorate.support.Full;
 import io.quorate.support.postgres.PostgresServer;
+import io.quorate.testing.junit.EveryFault;
+import io.quorate.testing.junit.Sweep;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

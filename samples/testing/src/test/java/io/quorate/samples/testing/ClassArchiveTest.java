@@ -22,7 +22,7 @@ class ClassArchiveTest {
     private static final boolean HAS_AOT_CACHE = Runtime.version().feature() >= 25;
     private static final String MAKE = HAS_AOT_CACHE ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=";
     private static final String USE = HAS_AOT_CACHE ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=";
-    private static final String TRAINING = "io.quorate.embedded.testing.FirstStart";
+    private static final String TRAINING = "io.quorate.testing.junit.FirstStart";
     private static final String CONSOLE = "org.junit.platform.console.ConsoleLauncher";
 
     @TempDir

@@ -3,9 +3,9 @@ package io.quorate.samples.testing;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.testing.Faults;
-import io.quorate.embedded.testing.QuorateTest;
 import io.quorate.lease.LockLease;
+import io.quorate.testing.junit.Faults;
+import io.quorate.testing.junit.QuorateTest;
 import org.junit.jupiter.api.Test;
 
 @QuorateTest(members = 3)

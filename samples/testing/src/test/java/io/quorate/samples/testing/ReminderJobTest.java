@@ -2,8 +2,8 @@ package io.quorate.samples.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.testing.VirtualClient;
-import io.quorate.embedded.testing.VirtualEnsemble;
+import io.quorate.testing.junit.VirtualClient;
+import io.quorate.testing.junit.VirtualEnsemble;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

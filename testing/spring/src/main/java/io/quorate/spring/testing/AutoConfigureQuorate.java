@@ -20,7 +20,7 @@ import org.springframework.test.context.TestPropertySource;
  * The context gets a namespace of its own, which is deleted when the context closes. Any other backend is replaced by a
  * quorum of three members in memory. The start fails if the PostgreSQL may be that of production.
  *
- * <p>Test methods may have a parameter of type {@link io.quorate.embedded.testing.Faults}. All faults are healed after
+ * <p>Test methods may have a parameter of type {@link io.quorate.testing.junit.Faults}. All faults are healed after
  * each test.
  *
  * <p>Each test begins with the state that the application had after its start. After a test, its locks are released,

@@ -1,6 +1,6 @@
 package io.quorate.spring.testing;
 
-import io.quorate.embedded.testing.TestEnsemble;
+import io.quorate.testing.junit.TestEnsemble;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;

@@ -1,6 +1,6 @@
 package io.quorate.spring.testing;
 
-import io.quorate.embedded.testing.Faults;
+import io.quorate.testing.junit.Faults;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;

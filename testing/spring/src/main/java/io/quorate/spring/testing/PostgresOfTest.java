@@ -1,6 +1,5 @@
 package io.quorate.spring.testing;
 
-import io.quorate.embedded.testing.TestStore;
 import io.quorate.postgres.PostgresBackend;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
@@ -9,6 +8,7 @@ import io.quorate.spring.QuorateDataSource;
 import io.quorate.spring.internal.client.MemberSettings;
 import io.quorate.spring.internal.client.PostgresConfiguration;
 import io.quorate.spring.internal.client.QuorateProperties;
+import io.quorate.testing.junit.TestStore;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;

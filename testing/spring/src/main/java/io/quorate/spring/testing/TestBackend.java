@@ -2,12 +2,12 @@ package io.quorate.spring.testing;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.embedded.testing.Faults;
-import io.quorate.embedded.testing.Sweep;
-import io.quorate.embedded.testing.TestEnsemble;
-import io.quorate.embedded.testing.TestStore;
 import io.quorate.spi.Backend;
 import io.quorate.spring.internal.client.PostgresConfiguration;
+import io.quorate.testing.junit.Faults;
+import io.quorate.testing.junit.Sweep;
+import io.quorate.testing.junit.TestEnsemble;
+import io.quorate.testing.junit.TestStore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.support.GenericApplicationContext;
@@ -39,7 +39,10 @@ final class TestBackend implements AutoCloseable {
     /** Registers the bean on which the client of one instance opens its sessions. */
     static void register(GenericApplicationContext context, Supplier<TestBackend> shared, String... dependsOn) {
         context.registerBean(
-                CLIENT_BEAN, Backend.class, () -> Sweep.sharedBackend(shared.get().newClient(context)), definition -> {
+                CLIENT_BEAN,
+                Backend.class,
+                () -> Sweep.sharedBackend(shared.get().newClient(context)),
+                definition -> {
                     definition.setDependsOn(dependsOn);
                     definition.setPrimary(true);
                 });

@@ -28,7 +28,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.quorate.spring",
                 "io.quorate.spring.internal.client",
                 "javax.sql",
-                "io.quorate.embedded.testing",
+                "io.quorate.testing.junit",
                 "io.quorate.group",
                 "io.quorate.internal",
                 "io.quorate.job",

@@ -3,9 +3,9 @@ package io.quorate.spring.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.testing.Faults;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.LockLease;
+import io.quorate.testing.junit.Faults;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;

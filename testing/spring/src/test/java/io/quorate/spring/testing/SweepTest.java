@@ -3,9 +3,9 @@ package io.quorate.spring.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.testing.EveryFault;
-import io.quorate.embedded.testing.Sweep;
 import io.quorate.spring.Locked;
+import io.quorate.testing.junit.EveryFault;
+import io.quorate.testing.junit.Sweep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

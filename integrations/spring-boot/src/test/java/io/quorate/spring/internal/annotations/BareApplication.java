@@ -1,13 +1,13 @@
 package io.quorate.spring.internal.annotations;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.testing.VirtualClient;
 import io.quorate.job.JobControl;
 import io.quorate.job.JobSnapshot;
 import io.quorate.spring.Locked;
 import io.quorate.spring.internal.calls.ThreadLeases;
 import io.quorate.spring.internal.client.ClientConfiguration;
 import io.quorate.spring.internal.client.QuorateProperties;
+import io.quorate.testing.junit.VirtualClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.quorate.spring.internal.annotations;
 import static io.quorate.spring.internal.annotations.BareApplication.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.testing.VirtualEnsemble;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderLatch;
@@ -13,6 +12,7 @@ import io.quorate.recipe.RecipeKeys;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.LeaderOnly;
+import io.quorate.testing.junit.VirtualEnsemble;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

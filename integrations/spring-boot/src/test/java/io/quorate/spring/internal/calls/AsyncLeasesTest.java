@@ -5,14 +5,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TimeoutExceededException;
-import io.quorate.embedded.testing.VirtualClient;
-import io.quorate.embedded.testing.VirtualEnsemble;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
 import io.quorate.lock.DistributedLock;
 import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.Locked;
 import io.quorate.spring.internal.annotations.BareApplication;
+import io.quorate.testing.junit.VirtualClient;
+import io.quorate.testing.junit.VirtualEnsemble;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,11 +6,11 @@ import static org.springframework.test.web.servlet.request.MockMvcRequestBuilder
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.testing.VirtualClient;
-import io.quorate.embedded.testing.VirtualEnsemble;
 import io.quorate.spring.LockBusyException;
 import io.quorate.spring.Locked;
 import io.quorate.spring.internal.annotations.BareApplication;
+import io.quorate.testing.junit.VirtualClient;
+import io.quorate.testing.junit.VirtualEnsemble;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.AbstractIntegerAssert;

@@ -3,12 +3,12 @@ package io.quorate.spring.internal.calls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.embedded.testing.VirtualClient;
-import io.quorate.embedded.testing.VirtualEnsemble;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
 import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.internal.annotations.BareApplication;
+import io.quorate.testing.junit.VirtualClient;
+import io.quorate.testing.junit.VirtualEnsemble;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

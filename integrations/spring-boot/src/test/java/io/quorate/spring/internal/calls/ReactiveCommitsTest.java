@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.OwnershipLostException;
-import io.quorate.embedded.testing.VirtualEnsemble;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.Locked;
 import io.quorate.spring.internal.annotations.BareApplication;
+import io.quorate.testing.junit.VirtualEnsemble;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;

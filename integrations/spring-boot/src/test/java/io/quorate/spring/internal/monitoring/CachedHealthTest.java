@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
-import io.quorate.embedded.testing.VirtualClient;
-import io.quorate.embedded.testing.VirtualEnsemble;
 import io.quorate.spi.Backend;
+import io.quorate.testing.junit.VirtualClient;
+import io.quorate.testing.junit.VirtualEnsemble;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -8,7 +8,6 @@ import com.ulisesbocchio.jasyptspringbootstarter.JasyptSpringBootAutoConfigurati
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
-import io.quorate.embedded.testing.TestEnsemble;
 import io.quorate.job.JobControl;
 import io.quorate.job.JobRun;
 import io.quorate.lease.Lease;
@@ -23,6 +22,7 @@ import io.quorate.spring.internal.calls.AsyncMethodsTest;
 import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
+import io.quorate.testing.junit.TestEnsemble;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
