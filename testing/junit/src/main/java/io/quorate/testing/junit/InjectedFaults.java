@@ -14,9 +14,7 @@ final class InjectedFaults extends Exception {
 
     /** Returns the text of the report. */
     static String describe(List<String> history, List<MemberStatus> members) {
-        String faults = history.isEmpty()
-                ? "this test called no method of Faults"
-                : "faults of this test, counted from its beginning:\n" + String.join("\n", history);
-        return faults + "\nat its end: " + members;
+        String faults = "faults of this test, counted from its beginning:\n" + String.join("\n", history);
+        return history.isEmpty() ? "members at the end of this test: " + members : faults + "\nat its end: " + members;
     }
 }
