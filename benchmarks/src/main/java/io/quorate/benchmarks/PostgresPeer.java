@@ -19,12 +19,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
  */
 record PostgresPeer(HikariDataSource pool, Locks locks) implements Client {
 
-    /** The tables of the peers, as their documentation gives them. */
-    static final String TABLES = """
+    /** ShedLock's table, as its documentation gives it. */
+    static final String SHEDLOCK_TABLE = """
             create table shedlock (name varchar(64) primary key, lock_until timestamp not null,
-                locked_at timestamp not null, locked_by varchar(255) not null);
-            create table int_lock (lock_key char(36) not null, region varchar(100) not null, client_id char(36),
-                created_date timestamp not null, expired_after timestamp not null, primary key (lock_key, region))""";
+                locked_at timestamp not null, locked_by varchar(255) not null)""";
 
     /** The locks of one client. */
     interface Locks {

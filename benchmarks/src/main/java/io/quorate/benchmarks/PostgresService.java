@@ -23,7 +23,7 @@ final class PostgresService implements Service {
     PostgresService(Library library, boolean isFar) throws IOException {
         this.library = library;
         this.port = isFar ? Delay.before(server.port()) : server.port();
-        server.query(PostgresPeer.TABLES);
+        server.query(PostgresPeer.SHEDLOCK_TABLE);
     }
 
     static Client quorate(HikariDataSource pool) throws InterruptedException {
