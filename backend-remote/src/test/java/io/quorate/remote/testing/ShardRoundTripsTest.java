@@ -37,9 +37,9 @@ class ShardRoundTripsTest {
             Counts ofOld = atOld.stop();
             Counts ofNew = atNew.stop();
 
-            // The new member stands for each shard, and the old one releases each.
+            // The new member stands for each shard, and the old one releases each. Releases share transactions.
             assertThat(writesOfShards(ofNew)).isEqualTo(MOVED);
-            assertThat(writesOfShards(ofOld)).isEqualTo(MOVED);
+            assertThat(ticketsWritten(ofOld)).isEqualTo(MOVED);
             // Each also writes its own entry. The old member plans the moves, a tenth at a time. If it is 200 ms late,
             // as on a busy machine, the new one writes the same plan, and one of the two writes fails.
             assertThat(ofOld.writes()).isLessThanOrEqualTo(MOVED + 13);
@@ -52,6 +52,14 @@ class ShardRoundTripsTest {
         return counts.requestFrames().stream()
                 .filter(frame ->
                         frame.op().isWrite() && frame.paths().stream().anyMatch(path -> path.contains("/owners/")))
+                .count();
+    }
+
+    private static long ticketsWritten(Counts counts) {
+        return counts.requestFrames().stream()
+                .filter(frame -> frame.op().isWrite())
+                .flatMap(frame -> frame.paths().stream())
+                .filter(path -> path.contains("/owners/"))
                 .count();
     }
 
