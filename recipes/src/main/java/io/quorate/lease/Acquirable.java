@@ -61,7 +61,7 @@ public interface Acquirable<L extends LockLease> {
     L acquire(Duration atMost) throws InterruptedException;
 
     /**
-     * Acquires a lease if one is free. Otherwise this takes one round trip and no write.
+     * Acquires a lease if one is free. Otherwise this takes one round trip, and does not join the queue.
      *
      * @return the lease, or empty if others hold it or wait for it
      * @throws InterruptedException if the thread is interrupted while it waits for the answer

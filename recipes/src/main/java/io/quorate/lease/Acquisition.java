@@ -193,7 +193,7 @@ final class Acquisition<T> {
         }
         observer.began(queues.session());
         if (isTry) {
-            // Read first: a try often finds the lock busy, and then costs the backend no write. The check returns empty
+            // Read first: a try often finds the lock busy, and then needs no ticket. The check returns empty
             // if the lock is busy. Otherwise it returns the tickets that look exclusive but share their grant, such as
             // that of a downgraded write lock, so that the queue does not wait for them. Null means that it failed.
             new TryAcquireCheck(queues.session(), spec, ticket -> false).begin().whenComplete((sharing, failure) -> {

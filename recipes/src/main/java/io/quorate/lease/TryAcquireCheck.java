@@ -21,6 +21,9 @@ import java.util.function.Predicate;
  * Finds out by reads alone whether a new ticket (queue entry) would be granted at once, or whether others still block a
  * waiting one. {@link Acquisition} runs this check before a {@code tryAcquire}, and when a timed wait is over.
  *
+ * <p>The listings are linearizable. With {@link Read#SYNCED}, ZooKeeper's leader may still show a ticket whose release
+ * a follower has confirmed.
+ *
  * <p>A blocking ticket may share its grant although its label is exclusive, as a downgraded write lock does. The label
  * is part of the key, so a listing shows it. Only the value shows the sharing, so the check reads it as well. Used
  * once, on the session's event loop.
@@ -51,7 +54,7 @@ final class TryAcquireCheck {
         CompletableFuture<Optional<Entry>> setting = setting();
         List<CompletableFuture<Boolean>> checks = new ArrayList<>();
         for (Key queue : spec.queues()) {
-            checks.add(session.list(queue, Listing.Content.KEYS, Read.SYNCED)
+            checks.add(session.list(queue, Listing.Content.KEYS, Read.LATEST)
                     .thenCombine(
                             setting, (listing, known) -> new QueueState(spec.label(), ahead(listing), Set.of(), known))
                     .thenCompose(this::isFree));
@@ -70,7 +73,7 @@ final class TryAcquireCheck {
         Key setting = spec.setting();
         return setting == null
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : session.get(setting, Read.SYNCED);
+                : session.get(setting, Read.LATEST);
     }
 
     private CompletableFuture<Boolean> isFree(QueueState queue) {

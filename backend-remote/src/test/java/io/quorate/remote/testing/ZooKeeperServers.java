@@ -382,6 +382,11 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
         await().until(() -> running().noneMatch(server -> sessions(server).contains(sessionId)));
     }
 
+    /** Lets the followers apply commits before the leader does, until a client of the leader writes. */
+    public void delayCommitsOfFollowersAtLeader() throws ReflectiveOperationException {
+        DelayedCommits.installIn(leading());
+    }
+
     /** Sets the longest session timeout that the running servers grant from now on. */
     public void grantAtMost(Duration timeout) {
         running().forEach(server -> server.setMaxSessionTimeout(Math.toIntExact(timeout.toMillis())));

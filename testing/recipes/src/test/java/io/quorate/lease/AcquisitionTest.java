@@ -141,7 +141,7 @@ final class AcquisitionTest {
     void tryDoesNotTrustAnOutdatedListing() {
         acquisition(true, Runnable::run).begin();
 
-        assertThat(session.modes).containsExactly(Read.SYNCED);
+        assertThat(session.modes).containsExactly(Read.LATEST);
     }
 
     @Test
