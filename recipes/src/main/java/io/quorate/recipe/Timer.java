@@ -18,7 +18,7 @@ public final class Timer {
     private final BiFunction<Duration, Runnable, Subscription> scheduler;
     private final Executor executor;
     private Subscription pending = () -> {};
-    private long generation;
+    private long sequence;
 
     /**
      * Creates a timer on the client's clock, which also runs while there is no session.
@@ -59,13 +59,13 @@ public final class Timer {
     public void set(Duration delay, Runnable task) {
         requireNonNull(task, "task");
         cancel();
-        long own = generation;
+        long own = sequence;
         pending = scheduler.apply(
                 delay.isNegative() ? Duration.ZERO : delay,
                 () -> executor.execute(() -> {
                     // The task may have been replaced while it waited for the executor.
-                    if (own == generation) {
-                        generation++;
+                    if (own == sequence) {
+                        sequence++;
                         task.run();
                     }
                 }));
@@ -73,7 +73,7 @@ public final class Timer {
 
     /** Cancels the task, if there is one. */
     public void cancel() {
-        generation++;
+        sequence++;
         pending.close();
         pending = () -> {};
     }

@@ -52,8 +52,8 @@ final class DiskGuard {
         /** The estimated memory of a record besides its payload. */
         private static final long RECORD_BYTES = 64;
 
-        /** One append. The generation rises with each change of role, after which a truncation may reuse indexes. */
-        private record Appending(long generation, long lastIndex, long bytes) {}
+        /** One append. The role number rises with each change of role, after which a truncation may reuse indexes. */
+        private record Appending(long roleNumber, long lastIndex, long bytes) {}
 
         private final ArrayDeque<Appending> appending = new ArrayDeque<>();
         private final long maxBytes;
@@ -63,14 +63,14 @@ final class DiskGuard {
             this.maxBytes = maxBytes;
         }
 
-        void add(long generation, List<LogRecord> records) {
+        void add(long roleNumber, List<LogRecord> records) {
             long weight = 0;
             for (LogRecord record : records) {
                 weight += RECORD_BYTES + record.payload().length;
             }
             bytes += weight;
             appending.add(
-                    new Appending(generation, records.get(records.size() - 1).index(), weight));
+                    new Appending(roleNumber, records.get(records.size() - 1).index(), weight));
         }
 
         /** Removes the durable records. The store keeps its order, so those of earlier roles are durable, too. */
@@ -81,8 +81,8 @@ final class DiskGuard {
         }
 
         private static boolean isCovered(Appending waiting, StorageCompletion.Appended done) {
-            return waiting.generation() < done.generation()
-                    || (waiting.generation() == done.generation() && waiting.lastIndex() <= done.lastIndex());
+            return waiting.roleNumber() < done.roleNumber()
+                    || (waiting.roleNumber() == done.roleNumber() && waiting.lastIndex() <= done.lastIndex());
         }
 
         long bytes() {

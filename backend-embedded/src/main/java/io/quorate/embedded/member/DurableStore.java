@@ -37,7 +37,7 @@ import org.slf4j.Logger;
  * storage's thread), so that appends need not wait. After a failure the store writes nothing more: only recovery at the
  * next start can find out which records are durable.
  *
- * <p>A <i>generation</i> is a number that rises with each change of the member's role. The store returns it with each
+ * <p>The role number rises with each change of the member's role. The store returns it with each
  * completion, so that the protocol can drop those of an earlier role. The member passes its own snapshot in parts, and
  * sends the next one only after the answer to the last.
  */
@@ -65,7 +65,7 @@ final class DurableStore implements MemberStore {
     }
 
     /** Appends have a type of their own, because several share one fsync. */
-    private record Append(long generation, List<LogRecord> records) implements Storing {
+    private record Append(long roleNumber, List<LogRecord> records) implements Storing {
 
         long lastIndex() {
             return records.get(records.size() - 1).index();
@@ -165,25 +165,25 @@ final class DurableStore implements MemberStore {
     }
 
     @Override
-    public void settle(long generation) {
-        offer(() -> listener().completed(new StorageCompletion.Settled(generation, outline.state())));
+    public void settle(long roleNumber) {
+        offer(() -> listener().completed(new StorageCompletion.Settled(roleNumber, outline.state())));
     }
 
     @Override
-    public void append(long generation, List<LogRecord> records) {
-        offer(new Append(generation, records));
+    public void append(long roleNumber, List<LogRecord> records) {
+        offer(new Append(roleNumber, records));
     }
 
     @Override
-    public void truncate(long generation, long lastIndex) {
+    public void truncate(long roleNumber, long lastIndex) {
         offer(() -> {
             outline.truncated(storage().truncate(lastIndex));
-            listener().completed(new StorageCompletion.Truncated(generation, outline.end()));
+            listener().completed(new StorageCompletion.Truncated(roleNumber, outline.end()));
         });
     }
 
     @Override
-    public void persistPromise(long generation, EpochPromise promise) {
+    public void persistPromise(long roleNumber, EpochPromise promise) {
         offer(() -> {
             MemberStorage open = storage();
             recovery.beforePromise();
@@ -196,12 +196,12 @@ final class DurableStore implements MemberStore {
                 open.markResynchronized();
             }
             outline.promised(promise);
-            listener().completed(new StorageCompletion.PromisePersisted(generation, promise));
+            listener().completed(new StorageCompletion.PromisePersisted(roleNumber, promise));
         });
     }
 
     @Override
-    public void install(long generation, Received snapshot) {
+    public void install(long roleNumber, Received snapshot) {
         Task installation = () -> {
             discardOwn();
             LogPoint point = snapshot.point();
@@ -210,7 +210,7 @@ final class DurableStore implements MemberStore {
             recovery.note(storage(), snapshot.roster());
             storage().install(writer);
             outline.installed(point, recovery.complete(snapshot.roster()));
-            listener().completed(new StorageCompletion.SnapshotInstalled(generation, point));
+            listener().completed(new StorageCompletion.SnapshotInstalled(roleNumber, point));
         };
         offer(new Install(
                 snapshot.content().stream().mapToLong(chunk -> chunk.length).sum(), installation));
@@ -563,12 +563,12 @@ final class DurableStore implements MemberStore {
                         : records);
     }
 
-    /** Reports only the last append of each generation, because a completion covers all earlier records. */
+    /** Reports only the last append of each role, because a completion covers all earlier records. */
     private void report(List<Append> appends) {
         for (int i = 0; i < appends.size(); i++) {
             Append append = appends.get(i);
-            if (i + 1 == appends.size() || appends.get(i + 1).generation() != append.generation()) {
-                listener().completed(new StorageCompletion.Appended(append.generation(), append.lastIndex()));
+            if (i + 1 == appends.size() || appends.get(i + 1).roleNumber() != append.roleNumber()) {
+                listener().completed(new StorageCompletion.Appended(append.roleNumber(), append.lastIndex()));
             }
         }
     }

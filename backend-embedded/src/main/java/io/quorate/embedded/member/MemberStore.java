@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * Stores the log, the snapshots and the promised epoch of a member, on a disk or in memory. The member opens it at its
  * start and closes it at its end.
  *
- * <p>A {@code generation} identifies the protocol's present role. The completion repeats it, so that the protocol can
+ * <p>A {@code roleNumber} identifies the protocol's present role. The completion repeats it, so that the protocol can
  * ignore completions from an earlier role.
  *
  * <p>The member's thread calls {@link #open} first and {@link #close} last. Operations take effect in the order of the
@@ -77,19 +77,19 @@ public interface MemberStore {
     void open(Listener listener);
 
     /** Reports the state of the storage once all earlier operations are complete. */
-    void settle(long generation);
+    void settle(long roleNumber);
 
     /** Appends records and makes them durable. */
-    void append(long generation, List<LogRecord> records);
+    void append(long roleNumber, List<LogRecord> records);
 
     /** Removes the records after an index. */
-    void truncate(long generation, long lastIndex);
+    void truncate(long roleNumber, long lastIndex);
 
     /** Durably stores the newest epoch that the member has accepted. */
-    void persistPromise(long generation, EpochPromise promise);
+    void persistPromise(long roleNumber, EpochPromise promise);
 
     /** Replaces everything by a received snapshot. */
-    void install(long generation, Received snapshot);
+    void install(long roleNumber, Received snapshot);
 
     /**
      * Writes a part of a snapshot of the member's own state; ends with {@link Listener#snapshotPartWritten} or

@@ -54,40 +54,40 @@ final class MemoryDisk implements MemberStore {
     }
 
     @Override
-    public void settle(long generation) {
-        done(new StorageCompletion.Settled(generation, outline.state()));
+    public void settle(long roleNumber) {
+        done(new StorageCompletion.Settled(roleNumber, outline.state()));
     }
 
     @Override
-    public void append(long generation, List<LogRecord> records) {
+    public void append(long roleNumber, List<LogRecord> records) {
         log.append(records);
         outline.appended(records);
         done(new StorageCompletion.Appended(
-                generation, records.get(records.size() - 1).index()));
+                roleNumber, records.get(records.size() - 1).index()));
     }
 
     @Override
-    public void truncate(long generation, long lastIndex) {
+    public void truncate(long roleNumber, long lastIndex) {
         log.truncate(lastIndex);
         outline.truncated(log.pointAt(lastIndex));
-        done(new StorageCompletion.Truncated(generation, outline.end()));
+        done(new StorageCompletion.Truncated(roleNumber, outline.end()));
     }
 
     @Override
-    public void persistPromise(long generation, EpochPromise promise) {
+    public void persistPromise(long roleNumber, EpochPromise promise) {
         outline.promised(promise);
-        done(new StorageCompletion.PromisePersisted(generation, promise));
+        done(new StorageCompletion.PromisePersisted(roleNumber, promise));
     }
 
     @Override
-    public void install(long generation, Received received) {
+    public void install(long roleNumber, Received received) {
         LogPoint point = received.point();
         parts.clear();
         log.restart(point);
         outline.installed(point, received.roster());
         snapshot = point;
         content = received.content();
-        done(new StorageCompletion.SnapshotInstalled(generation, point));
+        done(new StorageCompletion.SnapshotInstalled(roleNumber, point));
     }
 
     @Override

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  * events and passes them to the peer in steps. As the peer's {@link Effects}, it then sends messages, writes to the
  * store and applies committed records. Confined to the member's thread.
  *
- * <p>The <i>generation</i> of a storage request rises with each change of role, so that the peer can drop completions
+ * <p>The role number of a storage request rises with each change of role, so that the peer can drop completions
  * of an earlier role. While the store truncates or replaces the log, the peer holds the leader's messages back.
  * {@code receiver.setHolding} marks that time, so that the receiver can limit their heap.
  */
@@ -186,32 +186,32 @@ final class Protocol implements Effects, Transfers.Host {
     // ---- storage
 
     @Override
-    public void settle(long generation) {
-        store.settle(generation);
+    public void settle(long roleNumber) {
+        store.settle(roleNumber);
     }
 
     @Override
-    public void append(long generation, List<LogRecord> records) {
+    public void append(long roleNumber, List<LogRecord> records) {
         replica.tail().append(records);
         for (LogRecord record : records) {
             if (record.type() == RecordType.MEMBERS) {
                 member.learn(MemberList.of(record.payload()));
             }
         }
-        member.disk.backlog.add(generation, records);
-        store.append(generation, records);
+        member.disk.backlog.add(roleNumber, records);
+        store.append(roleNumber, records);
     }
 
     @Override
-    public void truncate(long generation, long lastIndex) {
+    public void truncate(long roleNumber, long lastIndex) {
         log.info("member {} drops what was not committed behind index {}", member.id(), lastIndex);
         replica.tail().truncate(lastIndex);
         receiver.setHolding(true);
-        store.truncate(generation, lastIndex);
+        store.truncate(roleNumber, lastIndex);
     }
 
     @Override
-    public void installSnapshot(long generation, LogPoint point) {
+    public void installSnapshot(long roleNumber, LogPoint point) {
         List<byte[]> content = receiver.take(links.to(peer.leader()));
         if (content == null) {
             throw new IllegalStateException("no content arrived for the snapshot at " + point);
@@ -219,12 +219,12 @@ final class Protocol implements Effects, Transfers.Host {
         receiver.setHolding(true);
         StateMachine state = replica.install(point, content);
         member.learn(state.roster().members());
-        store.install(generation, new MemberStore.Received(point, state.digest(), state.roster(), content));
+        store.install(roleNumber, new MemberStore.Received(point, state.digest(), state.roster(), content));
     }
 
     @Override
-    public void persistPromise(long generation, EpochPromise promise) {
-        store.persistPromise(generation, promise);
+    public void persistPromise(long roleNumber, EpochPromise promise) {
+        store.persistPromise(roleNumber, promise);
     }
 
     // ---- what is committed, and who leads

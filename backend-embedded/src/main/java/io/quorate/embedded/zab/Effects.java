@@ -11,7 +11,7 @@ import java.util.List;
  * need no common order: if a message must not leave before an fsync, the peer sends it only after the completion of
  * that fsync.
  *
- * <p>A {@code generation} identifies the peer's present role. Each completion must repeat it, so that the peer can
+ * <p>A {@code roleNumber} identifies the peer's present role. Each completion must repeat it, so that the peer can
  * ignore those of earlier roles.
  */
 public interface Effects {
@@ -38,7 +38,7 @@ public interface Effects {
      * Completes all earlier storage operations, and then reports the content of the disk by
      * {@link StorageCompletion.Settled}.
      */
-    void settle(long generation);
+    void settle(long roleNumber);
 
     /**
      * Writes records at the end of the log, forces them to disk, and reports {@link StorageCompletion.Appended}. One
@@ -46,22 +46,22 @@ public interface Effects {
      *
      * @param records consecutive and at least one; the list does not change
      */
-    void append(long generation, List<LogRecord> records);
+    void append(long roleNumber, List<LogRecord> records);
 
     /**
      * Removes the records after an index durably, and reports {@link StorageCompletion.Truncated}. No record that is
      * appended later may become durable earlier.
      */
-    void truncate(long generation, long lastIndex);
+    void truncate(long roleNumber, long lastIndex);
 
     /**
      * Atomically replaces the log, the snapshot and the state by the snapshot whose content preceded the last
      * {@link Message.Snapshot}, and reports {@link StorageCompletion.SnapshotInstalled}.
      */
-    void installSnapshot(long generation, LogPoint point);
+    void installSnapshot(long roleNumber, LogPoint point);
 
     /** Makes a promise durable, and reports {@link StorageCompletion.PromisePersisted}. */
-    void persistPromise(long generation, EpochPromise promise);
+    void persistPromise(long roleNumber, EpochPromise promise);
 
     /**
      * Applies the records from {@code applied + 1} to {@code through} to the state machine. They are committed, and the

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * the leader confirms that it still leads.
  *
  * <p>A <i>voter</i> counts in quorums. A member that lost its disk follows without a vote, until the leader sends ADMIT
- * and the member has made that durable. {@code peer.generation} identifies this role in requests to the storage. The
+ * and the member has made that durable. {@code peer.roleNumber} identifies this role in requests to the storage. The
  * argument of {@code peer.look} is the id of the preferred next leader, or 0.
  */
 final class Following extends Role {
@@ -259,7 +259,7 @@ final class Following extends Role {
         epoch = m.epoch();
         if (epoch > promise.epoch()) {
             EpochPromise next = new EpochPromise(epoch, leader(), m.incarnation(), promise.voter());
-            peer.out().persistPromise(peer.generation, next);
+            peer.out().persistPromise(peer.roleNumber, next);
         } else {
             acknowledgeEpoch(promise.wasMadeTo(leader(), m.incarnation()));
         }
@@ -306,7 +306,7 @@ final class Following extends Role {
                 "the leader asks to remove committed records: TRUNC to " + m.index() + ", committed " + floor);
         held = new ArrayDeque<>();
         enterPhase(Phase.SYNCHRONIZATION);
-        peer.out().truncate(peer.generation, m.index());
+        peer.out().truncate(peer.roleNumber, m.index());
     }
 
     private void onSnapshot(int sender, Message.Snapshot m) {
@@ -318,7 +318,7 @@ final class Following extends Role {
                 "the leader asks to undo applied records: SNAP at " + m.point() + ", applied " + peer.applied());
         held = new ArrayDeque<>();
         enterPhase(Phase.SYNCHRONIZATION);
-        peer.out().installSnapshot(peer.generation, m.point());
+        peer.out().installSnapshot(peer.roleNumber, m.point());
     }
 
     @Override
@@ -463,7 +463,7 @@ final class Following extends Role {
     private void onAdmit(int sender, Message.Admit m) {
         if (isFromLeader(sender, m, m.epoch(), Phase.BROADCAST)) {
             EpochPromise asVoter = new EpochPromise(promise.epoch(), promise.leader(), promise.incarnation(), true);
-            peer.out().persistPromise(peer.generation, asVoter);
+            peer.out().persistPromise(peer.roleNumber, asVoter);
         }
     }
 
@@ -476,7 +476,7 @@ final class Following extends Role {
     @Override
     void flush() {
         if (!unlogged.isEmpty()) {
-            peer.out().append(peer.generation, List.copyOf(unlogged));
+            peer.out().append(peer.roleNumber, List.copyOf(unlogged));
             unlogged.clear();
         }
         if (phase == Phase.BROADCAST) {

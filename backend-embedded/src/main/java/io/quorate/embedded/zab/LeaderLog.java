@@ -107,7 +107,7 @@ final class LeaderLog {
     List<LogRecord> write() {
         List<LogRecord> batch = List.copyOf(unsent);
         unsent.clear();
-        peer.out().append(peer.generation, batch);
+        peer.out().append(peer.roleNumber, batch);
         return batch;
     }
 

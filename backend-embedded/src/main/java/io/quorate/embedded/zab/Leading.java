@@ -272,7 +272,7 @@ final class Leading extends Role {
         }
         chosenEpoch = largest + 1;
         EpochPromise promise = new EpochPromise(chosenEpoch, peer.config.self(), peer.config.incarnation(), true);
-        peer.out().persistPromise(peer.generation, promise);
+        peer.out().persistPromise(peer.roleNumber, promise);
     }
 
     private void onPromisePersisted() {

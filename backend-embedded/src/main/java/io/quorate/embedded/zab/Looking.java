@@ -54,7 +54,7 @@ final class Looking extends Role {
     @Override
     void enter() {
         peer.electionRound++;
-        peer.out().settle(peer.generation);
+        peer.out().settle(peer.roleNumber);
     }
 
     @Override

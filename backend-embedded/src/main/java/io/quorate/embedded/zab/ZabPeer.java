@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The {@linkplain Phase phase} is ELECTION while looking. A follower or leader passes through DISCOVERY,
- * SYNCHRONIZATION and BROADCAST in this order. Each transition begins a new <em>role generation</em>. Storage requests
+ * SYNCHRONIZATION and BROADCAST in this order. Each transition raises the <em>role number</em>. Storage requests
  * carry it, so that completions for an earlier role are ignored.
  *
  * <p>Events, effects and public methods name a member by its id. The {@code member} parameters and the arrays of this
@@ -60,7 +60,7 @@ public final class ZabPeer {
     private @Nullable Effects effects;
     private Role role;
     /** The number of the current role. */
-    long generation;
+    long roleNumber;
 
     // The number of ticks so far, which is the only clock.
     long now;
@@ -147,7 +147,7 @@ public final class ZabPeer {
             }
         } else if (event instanceof StorageCompletion e) {
             // The storage may complete an operation of an earlier role. This must not affect the current one.
-            if (e.generation() == generation) {
+            if (e.roleNumber() == roleNumber) {
                 role.complete(e);
             }
         } else if (event instanceof Event.BeginRound e) {
@@ -293,7 +293,7 @@ public final class ZabPeer {
     private void halt(String reason) {
         if (role.name != RoleName.HALTED) {
             role = new Role(this, RoleName.HALTED, Phase.ELECTION);
-            generation++;
+            roleNumber++;
             out().halt(reason);
         }
     }
@@ -305,7 +305,7 @@ public final class ZabPeer {
         role.flush();
         role.leave();
         role = next;
-        generation++;
+        roleNumber++;
         enterRole();
     }
 

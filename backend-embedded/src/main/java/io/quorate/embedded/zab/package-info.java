@@ -20,7 +20,7 @@
  *                                                      //   send, sendHistory, ...: queued for the connection
  *                                                      //   apply: executed by the state machine at once
  * }
- * // The storage writes, forces the file, and then puts a StorageCompletion with the generation of its effect into the
+ * // The storage writes, forces the file, and then puts a StorageCompletion with the role number of its effect into the
  * // inbox. Only the step that handles this completion sends the ACK, so the record is on disk before it is acknowledged.
  * }</pre>
  *

@@ -15,12 +15,12 @@ class BacklogTest {
 
     private final DiskGuard.Backlog backlog = new DiskGuard.Backlog(MAX_BYTES);
 
-    private void append(long generation, long index, int bytes) {
-        backlog.add(generation, List.of(new LogRecord(1, index, 7, RecordType.TXN, new byte[bytes])));
+    private void append(long roleNumber, long index, int bytes) {
+        backlog.add(roleNumber, List.of(new LogRecord(1, index, 7, RecordType.TXN, new byte[bytes])));
     }
 
-    private void appended(long generation, long lastIndex) {
-        backlog.appended(new StorageCompletion.Appended(generation, lastIndex));
+    private void appended(long roleNumber, long lastIndex) {
+        backlog.appended(new StorageCompletion.Appended(roleNumber, lastIndex));
     }
 
     @Test

@@ -88,7 +88,7 @@ public final class SteppedStore implements MemberStore {
     /** So little that the short histories of a simulation have several parts. */
     private static final long PART_BYTES = 1_000;
 
-    private record Asked(long generation, long last, List<LogRecord> records) {}
+    private record Asked(long roleNumber, long last, List<LogRecord> records) {}
 
     private final SimulatedDisk disk;
     private final RecordedImage image;
@@ -169,44 +169,44 @@ public final class SteppedStore implements MemberStore {
     }
 
     @Override
-    public void settle(long generation) {
-        surroundings.onEffect(5, generation);
-        store.settle(generation);
+    public void settle(long roleNumber) {
+        surroundings.onEffect(5, roleNumber);
+        store.settle(roleNumber);
     }
 
     @Override
-    public void append(long generation, List<LogRecord> records) {
+    public void append(long roleNumber, List<LogRecord> records) {
         surroundings.onEffect(6, records.get(records.size() - 1).hash());
         surroundings.onAppend(records);
         long last = records.get(records.size() - 1).index();
-        appends.add(new Asked(generation, last, records));
+        appends.add(new Asked(roleNumber, last, records));
         if (surroundings.has(RuntimeFlaw.APPEND_REPORTED_EARLY)) {
-            member().completed(new StorageCompletion.Appended(generation, last));
+            member().completed(new StorageCompletion.Appended(roleNumber, last));
         }
-        store.append(generation, records);
+        store.append(roleNumber, records);
     }
 
     @Override
-    public void truncate(long generation, long lastIndex) {
+    public void truncate(long roleNumber, long lastIndex) {
         surroundings.onEffect(7, lastIndex);
         surroundings.onTruncate(lastIndex);
         meet(DiskCoincidence.TRUNCATION_ON_FULL_DISK, disk.usableSpace() < LITTLE_ROOM);
         meet(DiskCoincidence.TRUNCATION_DURING_SNAPSHOT, segmentAtSnapshot != null);
         waiting.add(new Interrupted(lastIndex, null));
-        store.truncate(generation, lastIndex);
+        store.truncate(roleNumber, lastIndex);
     }
 
     @Override
-    public void persistPromise(long generation, EpochPromise promise) {
+    public void persistPromise(long roleNumber, EpochPromise promise) {
         surroundings.onEffect(9, promise.epoch());
         if (surroundings.has(RuntimeFlaw.PROMISE_REPORTED_EARLY)) {
-            member().completed(new StorageCompletion.PromisePersisted(generation, promise));
+            member().completed(new StorageCompletion.PromisePersisted(roleNumber, promise));
         }
-        store.persistPromise(generation, promise);
+        store.persistPromise(roleNumber, promise);
     }
 
     @Override
-    public void install(long generation, Received snapshot) {
+    public void install(long roleNumber, Received snapshot) {
         LogPoint point = snapshot.point();
         surroundings.onEffect(8, point.hash());
         surroundings.onInstall(point);
@@ -214,9 +214,9 @@ public final class SteppedStore implements MemberStore {
         meet(DiskCoincidence.INSTALLATION_DURING_SNAPSHOT, segmentAtSnapshot != null);
         waiting.add(new Interrupted(Long.MAX_VALUE, point));
         if (surroundings.has(RuntimeFlaw.INSTALLATION_REPORTED_EARLY)) {
-            member().completed(new StorageCompletion.SnapshotInstalled(generation, point));
+            member().completed(new StorageCompletion.SnapshotInstalled(roleNumber, point));
         }
-        store.install(generation, snapshot);
+        store.install(roleNumber, snapshot);
     }
 
     @Override
@@ -483,7 +483,7 @@ public final class SteppedStore implements MemberStore {
             do {
                 next = appends.remove();
                 image.appended(next.records());
-            } while (next.generation() != appended.generation() || next.last() != appended.lastIndex());
+            } while (next.roleNumber() != appended.roleNumber() || next.last() != appended.lastIndex());
         } else if (event instanceof StorageCompletion.Truncated truncated) {
             underWay.remove(0);
             image.truncated(truncated.end().index());

@@ -14,7 +14,7 @@ enum ProtocolBug {
     CONNECTION_UNCHECKED(
             Source.PEER, "if (e.connection() == connections[member]) {", "if (connections[member] != 0) {"),
     /** B6: completions for an earlier role affect the current one. */
-    GENERATION_UNCHECKED(Source.PEER, "if (e.generation() == generation) {", "if (true) {"),
+    ROLE_NUMBER_UNCHECKED(Source.PEER, "if (e.roleNumber() == roleNumber) {", "if (true) {"),
     /** D5: a member that lost its disk counts as if it had acknowledged nothing. */
     AMNESIAC_COUNTS(
             Source.LOOKING,

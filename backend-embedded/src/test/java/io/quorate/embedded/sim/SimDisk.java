@@ -61,7 +61,7 @@ final class SimDisk implements DurableImage {
 
     /** An operation: an append, or an atomic change. */
     private record Operation(
-            long generation,
+            long roleNumber,
             @Nullable List<LogRecord> append,
             @Nullable Runnable change,
             boolean rewrites,
@@ -158,30 +158,30 @@ final class SimDisk implements DurableImage {
 
     // Operations.
 
-    void append(long generation, List<LogRecord> records) {
-        enqueue(new Operation(generation, records, null, false, op -> {
+    void append(long roleNumber, List<LogRecord> records) {
+        enqueue(new Operation(roleNumber, records, null, false, op -> {
             if (flaw != DiskFlaw.APPEND_REPORTED_EARLY) {
                 completions.accept(new StorageCompletion.Appended(
-                        generation, records.get(records.size() - 1).index()));
+                        roleNumber, records.get(records.size() - 1).index()));
             }
         }));
         if (flaw == DiskFlaw.APPEND_REPORTED_EARLY) {
             soon(new StorageCompletion.Appended(
-                    generation, records.get(records.size() - 1).index()));
+                    roleNumber, records.get(records.size() - 1).index()));
         }
     }
 
-    void truncate(long generation, long lastIndex) {
+    void truncate(long roleNumber, long lastIndex) {
         enqueue(new Operation(
-                generation,
+                roleNumber,
                 null,
                 () -> dropAfter(lastIndex),
                 true,
-                op -> completions.accept(new StorageCompletion.Truncated(generation, end()))));
+                op -> completions.accept(new StorageCompletion.Truncated(roleNumber, end()))));
     }
 
     /** Replaces the log and the snapshot. The member's state follows when that is durable. */
-    void installSnapshot(long generation, LogPoint point, Roster roster, Runnable restore) {
+    void installSnapshot(long roleNumber, LogPoint point, Roster roster, Runnable restore) {
         Runnable change = () -> {
             log.clear();
             rosterAtBase = roster;
@@ -190,22 +190,22 @@ final class SimDisk implements DurableImage {
             restore.run();
         };
         if (flaw == DiskFlaw.SNAPSHOT_REPORTED_EARLY) {
-            soon(new StorageCompletion.SnapshotInstalled(generation, point));
-            enqueue(new Operation(generation, null, change, true, op -> {}));
+            soon(new StorageCompletion.SnapshotInstalled(roleNumber, point));
+            enqueue(new Operation(roleNumber, null, change, true, op -> {}));
             return;
         }
         enqueue(new Operation(
-                generation,
+                roleNumber,
                 null,
                 change,
                 true,
-                op -> completions.accept(new StorageCompletion.SnapshotInstalled(generation, point))));
+                op -> completions.accept(new StorageCompletion.SnapshotInstalled(roleNumber, point))));
     }
 
-    void persistPromise(long generation, EpochPromise newPromise) {
-        StorageCompletion done = new StorageCompletion.PromisePersisted(generation, newPromise);
+    void persistPromise(long roleNumber, EpochPromise newPromise) {
+        StorageCompletion done = new StorageCompletion.PromisePersisted(roleNumber, newPromise);
         boolean early = flaw == DiskFlaw.PROMISE_REPORTED_EARLY;
-        enqueue(new Operation(generation, null, () -> promise = newPromise, false, op -> {
+        enqueue(new Operation(roleNumber, null, () -> promise = newPromise, false, op -> {
             if (!early) {
                 completions.accept(done);
             }
@@ -215,17 +215,17 @@ final class SimDisk implements DurableImage {
         }
     }
 
-    void settle(long generation) {
+    void settle(long roleNumber) {
         if (flaw == DiskFlaw.QUEUED_REPORTED_AS_SETTLED) {
-            soon(new StorageCompletion.Settled(generation, imageWithQueued()));
+            soon(new StorageCompletion.Settled(roleNumber, imageWithQueued()));
             return;
         }
         enqueue(new Operation(
-                generation,
+                roleNumber,
                 null,
                 () -> {},
                 false,
-                op -> completions.accept(new StorageCompletion.Settled(generation, image()))));
+                op -> completions.accept(new StorageCompletion.Settled(roleNumber, image()))));
     }
 
     private DurableState imageWithQueued() {

@@ -51,7 +51,7 @@ final class SimNode implements Effects, ObservedMember {
     private int effectsUntilCrash = -1;
     private long applied;
     private long commitSeen;
-    private long newestGeneration;
+    private long newestRoleNumber;
     private int effectsInStep;
     private @Nullable String haltReason;
     private final WrittenLog written = new WrittenLog();
@@ -134,7 +134,7 @@ final class SimNode implements Effects, ObservedMember {
 
     void start() {
         incarnation++;
-        newestGeneration = 0;
+        newestRoleNumber = 0;
         haltReason = null;
         format = world.formatOf(this);
         applied = disk.snapshot().index();
@@ -192,7 +192,7 @@ final class SimNode implements Effects, ObservedMember {
         if (event instanceof StorageCompletion.Settled) {
             written.restart(disk.base(), disk.records());
         }
-        if (event instanceof StorageCompletion c && c.generation() < newestGeneration) {
+        if (event instanceof StorageCompletion c && c.roleNumber() < newestRoleNumber) {
             world.count(Rare.STALE_COMPLETION);
         }
         if (paused) {
@@ -306,14 +306,14 @@ final class SimNode implements Effects, ObservedMember {
     }
 
     @Override
-    public void settle(long generation) {
-        boundary(5, generation);
-        newestGeneration = generation;
-        disk.settle(generation);
+    public void settle(long roleNumber) {
+        boundary(5, roleNumber);
+        newestRoleNumber = roleNumber;
+        disk.settle(roleNumber);
     }
 
     @Override
-    public void append(long generation, List<LogRecord> records) {
+    public void append(long roleNumber, List<LogRecord> records) {
         boundary(6, records.get(records.size() - 1).hash());
         written.append(records);
         world.trace(this, "  append " + records);
@@ -326,7 +326,7 @@ final class SimNode implements Effects, ObservedMember {
             world.proposed(this, records);
             world.clients().proposed(this, records);
         }
-        disk.append(generation, records);
+        disk.append(roleNumber, records);
     }
 
     /** I17: no member gets records of a format that its release does not know. */
@@ -337,32 +337,32 @@ final class SimNode implements Effects, ObservedMember {
     }
 
     @Override
-    public void truncate(long generation, long lastIndex) {
+    public void truncate(long roleNumber, long lastIndex) {
         boundary(7, lastIndex);
         world.count(Rare.SYNC_BY_TRUNC);
         world.trace(this, "  truncate after " + lastIndex);
         written.truncate(lastIndex);
-        disk.truncate(generation, lastIndex);
+        disk.truncate(roleNumber, lastIndex);
     }
 
     @Override
-    public void installSnapshot(long generation, LogPoint point) {
+    public void installSnapshot(long roleNumber, LogPoint point) {
         boundary(8, point.hash());
         world.trace(this, "  install snapshot " + point);
         written.restart(point, List.of());
         Roster roster = world.committed().rosterAt(point.index());
         requireKnown(roster.format());
-        disk.installSnapshot(generation, point, roster, () -> {
+        disk.installSnapshot(roleNumber, point, roster, () -> {
             applied = point.index();
             world.restored(this, applied);
         });
     }
 
     @Override
-    public void persistPromise(long generation, EpochPromise promise) {
+    public void persistPromise(long roleNumber, EpochPromise promise) {
         boundary(9, promise.epoch());
         world.trace(this, "  promise " + promise);
-        disk.persistPromise(generation, promise);
+        disk.persistPromise(roleNumber, promise);
     }
 
     @Override

@@ -19,7 +19,7 @@ final class Bench {
                 new ZabConfig(self, 7, List.of(1, 2, 3), 2, 6, 20, 2, 40, 100, FORMAT, FORMAT),
                 disk.snapshot().index());
         peer.start(effects);
-        step(new StorageCompletion.Settled(effects.generation, disk));
+        step(new StorageCompletion.Settled(effects.roleNumber, disk));
         effects.clear();
     }
 
@@ -115,11 +115,11 @@ final class Bench {
     /** Completes the last promise. */
     Bench promiseDurable(long epoch, int leader, long incarnation) {
         return step(new StorageCompletion.PromisePersisted(
-                effects.generation, new EpochPromise(epoch, leader, incarnation, true)));
+                effects.roleNumber, new EpochPromise(epoch, leader, incarnation, true)));
     }
 
     Bench durableThrough(long index) {
-        return step(new StorageCompletion.Appended(effects.generation, index));
+        return step(new StorageCompletion.Appended(effects.roleNumber, index));
     }
 
     /** Returns the established leader of epoch 1, followed by member 2. Member 1 is connected but does not follow. */

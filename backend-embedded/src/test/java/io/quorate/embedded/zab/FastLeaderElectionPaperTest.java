@@ -141,7 +141,7 @@ class FastLeaderElectionPaperTest {
     private static Bench aside() {
         Bench bench = Bench.establishedFollower().step(new Event.StandAside(true));
         assertThat(bench.peer.role()).isEqualTo(RoleName.LOOKING);
-        bench.step(new StorageCompletion.Settled(bench.effects.generation, Bench.disk(1, 3, 9, 1, 1)));
+        bench.step(new StorageCompletion.Settled(bench.effects.roleNumber, Bench.disk(1, 3, 9, 1, 1)));
         return bench.connect(3).receive(3, leads(true)).ticks(1);
     }
 

@@ -9,7 +9,7 @@ final class RecordingEffects implements Effects {
     final List<String> lines = new ArrayList<>();
     final List<Message> sent = new ArrayList<>();
     final List<LogRecord> appended = new ArrayList<>();
-    long generation;
+    long roleNumber;
 
     void clear() {
         lines.clear();
@@ -47,33 +47,33 @@ final class RecordingEffects implements Effects {
     }
 
     @Override
-    public void settle(long newGeneration) {
-        generation = newGeneration;
+    public void settle(long newRoleNumber) {
+        roleNumber = newRoleNumber;
         lines.add("settle");
     }
 
     @Override
-    public void append(long newGeneration, List<LogRecord> records) {
-        generation = newGeneration;
+    public void append(long newRoleNumber, List<LogRecord> records) {
+        roleNumber = newRoleNumber;
         appended.addAll(records);
         lines.add("append " + records);
     }
 
     @Override
-    public void truncate(long newGeneration, long lastIndex) {
-        generation = newGeneration;
+    public void truncate(long newRoleNumber, long lastIndex) {
+        roleNumber = newRoleNumber;
         lines.add("truncate " + lastIndex);
     }
 
     @Override
-    public void installSnapshot(long newGeneration, LogPoint point) {
-        generation = newGeneration;
+    public void installSnapshot(long newRoleNumber, LogPoint point) {
+        roleNumber = newRoleNumber;
         lines.add("install " + point);
     }
 
     @Override
-    public void persistPromise(long newGeneration, EpochPromise promise) {
-        generation = newGeneration;
+    public void persistPromise(long newRoleNumber, EpochPromise promise) {
+        roleNumber = newRoleNumber;
         lines.add("promise " + promise.epoch());
     }
 

@@ -250,7 +250,7 @@ class ZabPaperTest {
                 .receive(3, Bench.proposal(next, 0))
                 .receive(3, new Message.NewLeader(2, 5, next.hash()));
         assertThat(bench.effects.has("append")).isFalse();
-        bench.step(new StorageCompletion.SnapshotInstalled(bench.effects.generation, snapshot));
+        bench.step(new StorageCompletion.SnapshotInstalled(bench.effects.roleNumber, snapshot));
         assertThat(bench.effects.has("append [NEWLEADER(2,5)]")).isTrue();
         assertThat(bench.effects.sent(Message.Ack.class)).isEmpty();
         assertThat(bench.durableThrough(5).effects.sent(Message.Ack.class)).containsExactly(new Message.Ack(2, 5));
@@ -292,7 +292,7 @@ class ZabPaperTest {
         LogRecord next =
                 Bench.record(1, 2, Bench.record(1, 1, 0, RecordType.NEWLEADER).hash(), RecordType.TXN);
         bench.receive(3, Bench.proposal(next, 2));
-        long old = bench.effects.generation;
+        long old = bench.effects.roleNumber;
         bench.step(new Event.ConnectionDown(3, 3)).clear().step(new StorageCompletion.Appended(old, 2));
         assertThat(bench.effects.lines).isEmpty();
     }

@@ -38,7 +38,7 @@ public final class ListOperation extends ReadOperation<Listing> {
     private final Listing.Content content;
     private boolean exists;
     // Rises with each attempt, so that the replies to an earlier one are ignored.
-    private int generation;
+    private int sequence;
 
     public ListOperation(SessionContext context, Key parent, Listing.Content content, Read mode) {
         super(context, mode);
@@ -59,9 +59,9 @@ public final class ListOperation extends ReadOperation<Listing> {
 
     @Override
     void request() {
-        int current = ++generation;
+        int current = ++sequence;
         context.requests().multi(this, List.of(Op.getChildren(path)), (code, results) -> {
-            if (current == generation && counts()) {
+            if (current == sequence && counts()) {
                 listed(Replies.outcome(code, results), results);
             }
         });
@@ -91,7 +91,7 @@ public final class ListOperation extends ReadOperation<Listing> {
     }
 
     private void readEntries(List<Key> keys) {
-        int current = generation;
+        int current = sequence;
         List<Entry> entries = new ArrayList<>();
         List<List<String>> chunks =
                 Chunks.of(keys.stream().map(context.paths()::path).toList(), 0, false, context.maxRequestBytes());
@@ -101,11 +101,11 @@ public final class ListOperation extends ReadOperation<Listing> {
         }
         for (List<String> chunk : chunks) {
             context.requests().multi(this, Chunks.reads(chunk, false), (code, results) -> {
-                if (current != generation) {
+                if (current != sequence) {
                     return;
                 }
                 if (results.isEmpty()) {
-                    generation++;
+                    sequence++;
                     fail(Replies.failure(code, "listing " + parent));
                     return;
                 }

@@ -50,7 +50,7 @@ final class QueueWatch extends ServedWatch {
     private boolean flushing;
 
     /** Changes with each listing and at the end, which voids the reply to an earlier listing. */
-    private int generation;
+    private int sequence;
 
     /** The largest zxid of all events so far. */
     private long announced;
@@ -66,7 +66,7 @@ final class QueueWatch extends ServedWatch {
 
     @Override
     void stop() {
-        generation++;
+        sequence++;
         pending.clear();
     }
 
@@ -161,10 +161,10 @@ final class QueueWatch extends ServedWatch {
 
     /** Lists the queue. The reply covers all events that arrive before it. */
     private void read(Renewal.@Nullable Barrier barrier) {
-        int current = ++generation;
+        int current = ++sequence;
         reading = true;
         context.requests().multi(this, Chunks.reads(List.of(path), true), (code, results) -> {
-            if (current == generation) {
+            if (current == sequence) {
                 reading = false;
                 answered(Replies.outcome(code, results), results, barrier == null ? 0 : barrier.revision());
             }

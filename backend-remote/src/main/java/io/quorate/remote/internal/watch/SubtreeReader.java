@@ -114,7 +114,7 @@ public final class SubtreeReader {
     private int outstanding;
 
     /** Changes with each load and stop, which voids the replies to earlier requests. */
-    private int generation;
+    private int sequence;
 
     private int largestValue;
     private long revision;
@@ -129,7 +129,7 @@ public final class SubtreeReader {
 
     /** Reads everything again. */
     public void load() {
-        generation++;
+        sequence++;
         whole = true;
         outstanding = 0;
         fresh.clear();
@@ -141,7 +141,7 @@ public final class SubtreeReader {
 
     /** Voids all outstanding replies. */
     void stop() {
-        generation++;
+        sequence++;
         outstanding = 0;
     }
 
@@ -212,13 +212,13 @@ public final class SubtreeReader {
     }
 
     private List<List<String>> read(List<String> paths, Part part) {
-        int current = generation;
+        int current = sequence;
         List<List<String>> chunks =
                 Chunks.of(paths, largestValue, part == Part.DATA_AND_CHILDREN, context.maxRequestBytes());
         outstanding += chunks.size();
         for (List<String> chunk : chunks) {
             context.requests().multi(owner, requests(chunk, part), (code, results) -> {
-                if (current == generation) {
+                if (current == sequence) {
                     answered(chunk, part, code, results);
                 }
             });

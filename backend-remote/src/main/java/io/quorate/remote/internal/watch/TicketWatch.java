@@ -25,7 +25,7 @@ final class TicketWatch extends ServedWatch {
 
     // The revision of the ticket that the listener knows; 0 if it knows none.
     private long known;
-    private int generation;
+    private int sequence;
     private boolean reading;
 
     TicketWatch(SessionContext context, Key key, WatchListener listener) {
@@ -39,7 +39,7 @@ final class TicketWatch extends ServedWatch {
 
     @Override
     void stop() {
-        generation++;
+        sequence++;
     }
 
     @Override
@@ -73,11 +73,11 @@ final class TicketWatch extends ServedWatch {
     }
 
     private void read(Renewal.@Nullable Barrier barrier) {
-        int current = ++generation;
+        int current = ++sequence;
         reading = true;
         context.watches().armed(this);
         context.requests().watchedData(this, path, context.watches().watcher(), (code, data, stat) -> {
-            if (current == generation) {
+            if (current == sequence) {
                 reading = false;
                 answered(code, data, stat, barrier == null ? 0 : barrier.revision());
             }

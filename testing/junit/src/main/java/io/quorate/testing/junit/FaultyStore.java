@@ -52,28 +52,28 @@ final class FaultyStore implements MemberStore {
     }
 
     @Override
-    public void settle(long generation) {
-        force(() -> store.settle(generation));
+    public void settle(long roleNumber) {
+        force(() -> store.settle(roleNumber));
     }
 
     @Override
-    public void append(long generation, List<LogRecord> records) {
-        force(() -> store.append(generation, records));
+    public void append(long roleNumber, List<LogRecord> records) {
+        force(() -> store.append(roleNumber, records));
     }
 
     @Override
-    public void truncate(long generation, long lastIndex) {
-        force(() -> store.truncate(generation, lastIndex));
+    public void truncate(long roleNumber, long lastIndex) {
+        force(() -> store.truncate(roleNumber, lastIndex));
     }
 
     @Override
-    public void persistPromise(long generation, EpochPromise promise) {
-        force(() -> store.persistPromise(generation, promise));
+    public void persistPromise(long roleNumber, EpochPromise promise) {
+        force(() -> store.persistPromise(roleNumber, promise));
     }
 
     @Override
-    public void install(long generation, Received snapshot) {
-        force(() -> store.install(generation, snapshot));
+    public void install(long roleNumber, Received snapshot) {
+        force(() -> store.install(roleNumber, snapshot));
     }
 
     @Override
