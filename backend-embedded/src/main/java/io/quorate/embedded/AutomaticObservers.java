@@ -23,7 +23,7 @@ import org.slf4j.Logger;
  * be added for as long as it does not serve. The leader removes an observer that stays away. Neither can change the
  * quorum. The leader refuses a member that an operator has removed.
  *
- * <p>The member's loop calls {@code tick}, which acts once per election timeout (a <i>round</i>). Asking blocks, so a
+ * <p>The member's loop calls {@code tick}, which makes one check per election timeout. Asking blocks, so a
  * network thread runs {@link #askVoters}, and reports through the atomic and the volatile field.
  */
 final class AutomaticObservers {
@@ -31,7 +31,7 @@ final class AutomaticObservers {
     private static final Logger log = EscapingLogger.of(EnsembleMember.class);
 
     /** After so many accepted requests without serving, the member raises an alert. */
-    private static final int ROUNDS_UNTIL_ALERT = 10;
+    private static final int CHECKS_UNTIL_ALERT = 10;
 
     /** Sends this member's requests to the voters. */
     interface Voters {
@@ -42,9 +42,9 @@ final class AutomaticObservers {
 
     private final int self;
     private final AddressPattern pattern;
-    private final long timeoutRounds;
+    private final long timeoutChecks;
 
-    /** At the leader, the number of rounds for which each observer has been away. */
+    /** At the leader, the number of checks for which each observer has been away. */
     private final Map<Integer, Long> absences = new HashMap<>();
 
     private long ticks;
@@ -57,7 +57,7 @@ final class AutomaticObservers {
     AutomaticObservers(MemberOptions config, AddressPattern pattern) {
         this.self = config.id();
         this.pattern = pattern;
-        this.timeoutRounds = pattern.observerTimeout().dividedBy(config.electionTimeout());
+        this.timeoutChecks = pattern.observerTimeout().dividedBy(config.electionTimeout());
     }
 
     /** Returns why no voter has accepted the last request of this member. */
@@ -67,7 +67,7 @@ final class AutomaticObservers {
 
     /** Returns an alert if the voters have a leader and list this member, which still does not serve. */
     Optional<String> alert() {
-        return acceptedInVain.get() < ROUNDS_UNTIL_ALERT
+        return acceptedInVain.get() < CHECKS_UNTIL_ALERT
                 ? Optional.empty()
                 : Optional.of("member " + self
                         + " is on the list of members, but does not follow the leader yet. If its directory is from a"
@@ -131,9 +131,9 @@ final class AutomaticObservers {
                 .toList();
         absences.keySet().retainAll(absent);
         absent.forEach(id -> absences.merge(id, 1L, Long::sum));
-        // The members change one at a time. If the observer stays, the next round asks again.
+        // The members change one at a time. If the observer stays, the next check asks again.
         absent.stream()
-                .filter(id -> absences.getOrDefault(id, 0L) > timeoutRounds)
+                .filter(id -> absences.getOrDefault(id, 0L) > timeoutChecks)
                 .findFirst()
                 .ifPresent(id -> {
                     log.debug(

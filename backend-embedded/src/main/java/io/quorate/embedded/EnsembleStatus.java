@@ -67,9 +67,9 @@ final class EnsembleStatus extends Supervisor {
         }
     }
 
-    /** Checks after each round of the loop whether the start is decided; returns false once it is. */
+    /** Checks after each iteration of the loop whether the start is decided; returns false once it is. */
     @Override
-    boolean onRound(List<Member> running) {
+    boolean onIteration(List<Member> running) {
         lookWhetherStarted(running);
         return !started.isDone();
     }

@@ -57,7 +57,7 @@ import org.slf4j.Logger;
  * <p>Constructing a host starts nothing. The owner calls {@link #begin}, {@link #startMembers} and {@link #startLoop},
  * and finally {@link #markClosed} and {@link #close}. Any thread may call these, and those that submit their work to
  * the loop. Only the loop may touch a {@link Member}, and call {@link #sessions}, {@link #serving}, {@link #whenAwake},
- * {@link #runAfter} or {@link #roundNanos}.
+ * {@link #runAfter} or {@link #iterationNanos}.
  */
 final class Host implements ServedEnsemble {
 
@@ -262,7 +262,7 @@ final class Host implements ServedEnsemble {
                 // Sending to other processes takes a while, so the sessions get their results first.
                 worked |= isWhole ? member.runOnce() : member.runOnce(frontEnd::handOver);
             }
-            isObserved = isObserved && supervisor.onRound(running);
+            isObserved = isObserved && supervisor.onIteration(running);
             return worked;
         }
 
@@ -286,12 +286,13 @@ final class Host implements ServedEnsemble {
 
         @Override
         public long nanosToTimer() {
-            return frontEnd.nanosToTimer(frontEnd.roundNanos());
+            return frontEnd.nanosToTimer(frontEnd.iterationNanos());
         }
 
         @Override
         public void halt(Error cause) {
-            // The error may end each round before it reaches the members or the command of close(). Do their part here.
+            // The error may end each iteration before it reaches the members or the command of close(). Do their part
+            // here.
             if (clientsClosed) {
                 ending = true;
             }
@@ -323,8 +324,8 @@ final class Host implements ServedEnsemble {
     }
 
     @Override
-    public long roundNanos() {
-        return frontEnd.roundNanos();
+    public long iterationNanos() {
+        return frontEnd.iterationNanos();
     }
 
     @Override

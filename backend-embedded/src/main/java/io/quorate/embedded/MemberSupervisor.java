@@ -28,8 +28,8 @@ import org.slf4j.Logger;
  * Supervises an {@link EnsembleMember}, one member of an ensemble in several processes. It decides whether the member
  * may begin a new cluster, and publishes its status, its readiness and its view of the others.
  *
- * <p>The ensemble's loop calls {@link #onRound} and {@link #update}, and owns the plain fields. Any thread may read the
- * volatile ones. The lock guards {@code over}, and wakes the callers of {@link #awaitServing}.
+ * <p>The ensemble's loop calls {@link #onIteration} and {@link #update}, and owns the plain fields. Any thread may read
+ * the volatile ones. The lock guards {@code over}, and wakes the callers of {@link #awaitServing}.
  *
  * <p>A member <i>serves</i> while it leads or follows an established leader. After {@code quorate recover} has made a
  * new cluster from one directory, that cluster has a later <i>generation</i>, which the old members learn from a member
@@ -241,7 +241,7 @@ final class MemberSupervisor extends Supervisor {
     // ---- observing the member
 
     @Override
-    boolean onRound(List<Member> running) {
+    boolean onIteration(List<Member> running) {
         // There is one at most.
         running.forEach(member -> {
             if (addresses.generation().isOutdated() && member.lifecycle() == Lifecycle.RUNNING) {

@@ -14,8 +14,8 @@ abstract class Supervisor {
     /** The requests of this process to change the members of the ensemble. */
     final ChangeRequests changes = new ChangeRequests();
 
-    /** Called after each round of work for as long as it returns true. */
-    abstract boolean onRound(List<Member> running);
+    /** Called after each iteration of work for as long as it returns true. */
+    abstract boolean onIteration(List<Member> running);
 
     /**
      * Updates the published status. Called on each tick, and when a member has started or ended. The list is empty when

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Observers come and go in virtual time. Member 3 leads, and the settings name one voter. */
 final class AutomaticObserversTest {
 
-    private static final int TIMEOUT_ROUNDS = 3;
+    private static final int TIMEOUT_CHECKS = 3;
 
     private final SteppedEnsemble ensemble = new SteppedEnsemble(3).start();
     private final Member leader = ensemble.member(3);
@@ -41,10 +41,10 @@ final class AutomaticObserversTest {
                         "m-{ordinal}:1",
                         voters,
                         Optional.empty(),
-                        options.electionTimeout().multipliedBy(TIMEOUT_ROUNDS)));
+                        options.electionTimeout().multipliedBy(TIMEOUT_CHECKS)));
     }
 
-    private void rounds(int id, int count) {
+    private void checks(int id, int count) {
         for (int i = 0; i < count * Host.TICKS_PER_ELECTION; i++) {
             observers.computeIfAbsent(id, self -> create(self, 1)).tick(ensemble.member(id), () -> requests++);
             ensemble.tick();
@@ -61,11 +61,11 @@ final class AutomaticObserversTest {
     void leaderRemovesAbsentObserversOneAtATime() {
         ensemble.change(3, MemberChange.Kind.JOIN, 4);
         ensemble.change(3, MemberChange.Kind.JOIN, 5);
-        rounds(2, 2 * TIMEOUT_ROUNDS);
-        rounds(3, TIMEOUT_ROUNDS);
+        checks(2, 2 * TIMEOUT_CHECKS);
+        checks(3, TIMEOUT_CHECKS);
         assertThat(leader.members().members()).hasSize(5);
 
-        rounds(3, 2);
+        checks(3, 2);
 
         assertThat(leader.members()).as("without a ban").isEqualTo(MemberList.of(List.of(1, 2, 3)));
         assertThat(requests).isZero();
@@ -77,10 +77,10 @@ final class AutomaticObserversTest {
         for (int i = 0; i < 2; i++) {
             ensemble.stop(2);
             ensemble.tick();
-            rounds(3, TIMEOUT_ROUNDS);
+            checks(3, TIMEOUT_CHECKS);
             ensemble.start(2);
             ensemble.until(ensemble.member(2)::isServing);
-            rounds(3, TIMEOUT_ROUNDS + 1);
+            checks(3, TIMEOUT_CHECKS + 1);
         }
         assertThat(leader.members().members()).containsKey(2);
     }
@@ -88,15 +88,15 @@ final class AutomaticObserversTest {
     @Test
     void absenceCountsAgainAfterAnElection() {
         ensemble.change(3, MemberChange.Kind.JOIN, 4);
-        rounds(3, TIMEOUT_ROUNDS);
+        checks(3, TIMEOUT_CHECKS);
         ensemble.stop(1);
         ensemble.stop(2);
         ensemble.until(() -> !leader.isServing());
-        rounds(3, 1);
+        checks(3, 1);
         ensemble.start(1);
         ensemble.until(leader::takesWrites);
 
-        rounds(3, TIMEOUT_ROUNDS);
+        checks(3, TIMEOUT_CHECKS);
 
         assertThat(leader.members().members()).containsKey(4);
     }
@@ -115,18 +115,18 @@ final class AutomaticObserversTest {
         }
         MemberList before = leader.members();
 
-        rounds(3, 2 * TIMEOUT_ROUNDS);
+        checks(3, 2 * TIMEOUT_CHECKS);
 
         assertThat(leader.members()).isEqualTo(before);
     }
 
     @ParameterizedTest
     @CsvSource({"1, 0", "2, 3"})
-    void onlyAMemberBeyondTheVotersAsksInEachRound(int id, int expected) {
+    void onlyAMemberBeyondTheVotersAsksInEachCheck(int id, int expected) {
         ensemble.change(3, MemberChange.Kind.REMOVE, id);
-        rounds(id, 3);
+        checks(id, 3);
         ensemble.member(id).halt("test");
-        rounds(id, 1);
+        checks(id, 1);
 
         assertThat(requests).isEqualTo(expected);
     }

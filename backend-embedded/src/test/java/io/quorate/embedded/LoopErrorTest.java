@@ -59,8 +59,8 @@ final class LoopErrorTest {
     }
 
     @Test
-    void memberHaltsAndClosesThoughEachRoundFails() throws Exception {
-        // Each round begins with a reading of the ticker.
+    void memberHaltsAndClosesThoughEachIterationFails() throws Exception {
+        // Each iteration begins with a reading of the ticker.
         Environment failing = new Environment() {
             @Override
             public Ticker ticker() {
@@ -133,7 +133,7 @@ final class LoopErrorTest {
     /** Never reports a start, and fails while it reads the status of a member. */
     private final class FailingSupervisor extends Supervisor {
         @Override
-        boolean onRound(List<Member> running) {
+        boolean onIteration(List<Member> running) {
             return false;
         }
 

@@ -160,8 +160,8 @@ public final class CircuitBreakerOptions {
 
     /** Returns the nanoseconds for which the breaker stays open after a number of failed trials. */
     @ForAuthors
-    public long waitNanos(int round) {
-        return values.waits.get(Math.min(round, values.waits.size() - 1)).toNanos();
+    public long waitNanos(int failedTrials) {
+        return values.waits.get(Math.min(failedTrials, values.waits.size() - 1)).toNanos();
     }
 
     /**
@@ -361,10 +361,10 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets a wait that depends on the round, such as an exponential back-off. It replaces
+         * Sets a wait that depends on the attempt to close, such as an exponential back-off. It replaces
          * {@link #waitDurationInOpenState}.
          *
-         * @param value this method calls it for the rounds 1 to 32; later rounds repeat the last wait. A wait is at
+         * @param value this method calls it for the attempts 1 to 32; later attempts repeat the last wait. A wait is at
          *     most 365 days
          */
         public Builder waitIntervalFunctionInOpenState(IntFunction<Duration> value) {

@@ -54,9 +54,9 @@ final class Acquisition<T> {
     private final Observer observer;
     private final Function<Optional<List<Ownership>>, T> toResult;
     private final CompletableFuture<T> result = new CompletableFuture<>();
-    private volatile @Nullable Round round;
+    private volatile @Nullable SessionAttempt sessionAttempt;
 
-    /** Whether a ticket of the present round is in its queue and has had to wait for others. */
+    /** Whether a ticket of {@link #sessionAttempt} is in its queue and has had to wait for others. */
     private volatile boolean queued;
 
     /** Whether the attempt gives up as soon as the backend confirms that others are ahead. */
@@ -122,7 +122,7 @@ final class Acquisition<T> {
      * after the result has completed.
      */
     CompletableFuture<Void> whenLeft() {
-        Round last = round;
+        SessionAttempt last = sessionAttempt;
         if (last == null || !result.isDone()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -148,7 +148,7 @@ final class Acquisition<T> {
      */
     void endWait() {
         isWaitOver = true;
-        Round current = round;
+        SessionAttempt current = sessionAttempt;
         if (current != null) {
             current.checkSoon();
         }
@@ -215,10 +215,10 @@ final class Acquisition<T> {
         if (result.isDone()) {
             return;
         }
-        Round next = new Round(queues);
+        SessionAttempt next = new SessionAttempt(queues);
         queued = false;
         isBehindOwnLease = false;
-        round = next;
+        sessionAttempt = next;
         try {
             Key setting = spec.setting();
             if (setting != null) {
@@ -238,21 +238,21 @@ final class Acquisition<T> {
     // ---- waiting
 
     /** The attempt on one session: a waiter in each queue. Confined to the event loop. */
-    private final class Round {
+    private final class SessionAttempt {
 
         private final SessionQueues queues;
         private final List<Part> parts;
 
-        /** Whether the wait has ended, because all tickets were granted or the round was given up. */
+        /** Whether the wait has ended, because all tickets were granted or it was given up. */
         private boolean over;
 
-        /** Whether {@link #giveUpIfBlocked} has asked the backend, which it does once per round. */
+        /** Whether {@link #giveUpIfBlocked} has asked the backend, which it does only once. */
         private boolean isChecked;
 
         /** Whether the user has the ownerships, and their end was not reported. */
         private final AtomicBoolean held = new AtomicBoolean();
 
-        Round(SessionQueues queues) {
+        SessionAttempt(SessionQueues queues) {
             this.queues = queues;
             this.parts = new ArrayList<>(spec.queues().size());
             for (Key queue : spec.queues()) {
@@ -368,7 +368,7 @@ final class Acquisition<T> {
             try {
                 queues.session().eventLoop().execute(task);
             } catch (RejectedExecutionException e) {
-                // That session has ended, and this round with it. The next round checks for itself.
+                // That session has ended, and this wait with it. The next one checks for itself.
             }
         }
 
@@ -455,7 +455,7 @@ final class Acquisition<T> {
                     parts.stream().map(part -> part.removal).toArray(CompletableFuture<?>[]::new));
         }
 
-        /** Leaves all queues and releases what is granted. Returns false if the round was over before. */
+        /** Leaves all queues and releases what is granted. Returns false if the wait was over before. */
         boolean giveUp() {
             boolean first = !over;
             over = true;
@@ -530,7 +530,7 @@ final class Acquisition<T> {
     }
 
     private void end() {
-        Round current = round;
+        SessionAttempt current = sessionAttempt;
         if (current != null) {
             onEventLoop(current.queues.session(), current::end);
         }
@@ -549,7 +549,7 @@ final class Acquisition<T> {
 
     /** Returns whether the attempt has its ticket in the queue, and others are ahead. */
     boolean isWaiting() {
-        Round current = round;
+        SessionAttempt current = sessionAttempt;
         return current != null && queued && current.queues.session().state() == SessionState.CONNECTED;
     }
 
@@ -560,7 +560,7 @@ final class Acquisition<T> {
 
     /** Returns why the backend has not decided the attempt, in words. */
     String describeSilence() {
-        Round current = round;
+        SessionAttempt current = sessionAttempt;
         return switch (current == null
                 ? SessionState.CONNECTED
                 : current.queues.session().state()) {

@@ -165,7 +165,7 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
         long begun = context().ticker().nanos();
         Supplier<TimeoutExceededException> timeout =
                 () -> new TimeoutExceededException("waiting for " + this, atMost, whyNotYet());
-        boolean isLastRound = false;
+        boolean isLastAttempt = false;
         while (true) {
             // First, so that a state that arrives while the condition runs is not missed.
             CompletableFuture<Boolean> change = new CompletableFuture<>();
@@ -176,13 +176,13 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
                     return state;
                 }
                 ensureOpen();
-                if (isLastRound) {
+                if (isLastAttempt) {
                     // States may arrive faster than the condition runs, so that no wait ever times out.
                     throw timeout.get();
                 }
                 Duration left =
                         Durations.capped(atMost).minusNanos(context().ticker().nanos() - begun);
-                isLastRound = left.compareTo(Duration.ZERO) <= 0;
+                isLastAttempt = left.compareTo(Duration.ZERO) <= 0;
                 context().await(left, () -> change, timeout);
             } finally {
                 blocked.remove(change);

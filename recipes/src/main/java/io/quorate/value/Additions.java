@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * Carries out one client's additions to a {@link DistributedAtomicLong}, with one commit at a time. The additions that
  * arrive during a commit are merged into the next one.
  *
- * <p>Each round begins with the number that the last commit has left, or reads it first, and commits the sum on
+ * <p>Each batch begins with the number that the last commit has left, or reads it first, and commits the sum on
  * condition that the number has not changed since. An addition whose commit certainly did not happen takes part in the
- * next round. One whose commit may have happened does not, because it could count twice.
+ * next batch. One whose commit may have happened does not, because it could count twice.
  *
  * <p>This class does not use {@link io.quorate.recipe.Update#run}, which reads before each commit. Without contention,
  * an addition takes one round trip here.
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class Additions {
 
     /**
-     * One addition. Its fields belong to the round that it takes part in, except {@code wasSent}, which the lock
+     * One addition. Its fields belong to the batch that it takes part in, except {@code wasSent}, which the lock
      * guards.
      */
     static final class Addition {
@@ -65,14 +65,14 @@ final class Additions {
     private final Deque<Addition> waiting = new ArrayDeque<>();
     private boolean isBusy;
 
-    // The round that is under way owns the following fields.
+    // The batch that is under way owns the following fields.
     /** The result of this client's last commit; revision 0 before the first. */
     private Known last = new Known(0, 0);
 
-    /** Whether the next round reads the number instead of assuming {@code last}. */
+    /** Whether the next batch reads the number instead of assuming {@code last}. */
     private boolean readsFirst = true;
 
-    /** Whether that read must be linearizable, because all additions of a round seemed to overflow. */
+    /** Whether that read must be linearizable, because all additions of a batch seemed to overflow. */
     private boolean needsLatest;
 
     /**
@@ -96,7 +96,7 @@ final class Additions {
         boolean isFirst;
         lock.lock();
         try {
-            // Drop callers that gave up. During an outage no round ends, so the queue would only grow.
+            // Drop callers that gave up. During an outage no batch ends, so the queue would only grow.
             for (Addition eldest = waiting.peek(); eldest != null && eldest.result.isDone(); eldest = waiting.peek()) {
                 waiting.remove();
             }
@@ -107,7 +107,7 @@ final class Additions {
             lock.unlock();
         }
         if (isFirst) {
-            beginRound();
+            beginBatch();
         }
         return addition.result;
     }
@@ -122,8 +122,8 @@ final class Additions {
         }
     }
 
-    private void beginRound() {
-        context.call(this::round).whenComplete((done, failure) -> {
+    private void beginBatch() {
+        context.call(this::runBatch).whenComplete((done, failure) -> {
             if (failure != null) {
                 // There was no session, or no answer to the read. Nothing was sent.
                 take().forEach(addition -> addition.result.completeExceptionally(Failures.of(failure)));
@@ -137,12 +137,12 @@ final class Additions {
                 lock.unlock();
             }
             if (!isOver) {
-                beginRound();
+                beginBatch();
             }
         });
     }
 
-    private CompletableFuture<@Nullable Void> round(Session session) {
+    private CompletableFuture<@Nullable Void> runBatch(Session session) {
         if (!readsFirst) {
             return commit(session, last, false);
         }
@@ -169,7 +169,7 @@ final class Additions {
     /**
      * Commits all waiting additions.
      *
-     * @param isLatest whether this round has read the latest number
+     * @param isLatest whether this batch has read the latest number
      */
     private CompletableFuture<@Nullable Void> commit(Session session, Known from, boolean isLatest) {
         List<Addition> batch = take();

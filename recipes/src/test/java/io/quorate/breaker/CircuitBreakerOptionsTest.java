@@ -117,7 +117,7 @@ final class CircuitBreakerOptionsTest {
     @Test
     void waitFollowsTheIntervalFunctionUpToAYear() {
         CircuitBreakerOptions options = DEFAULTS.toBuilder()
-                .waitIntervalFunctionInOpenState(round -> Duration.ofSeconds(1L << round))
+                .waitIntervalFunctionInOpenState(attempt -> Duration.ofSeconds(1L << attempt))
                 .build();
 
         assertThat(options.waitDurationInOpenState()).hasSeconds(2);

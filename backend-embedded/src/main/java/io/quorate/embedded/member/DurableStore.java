@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 /**
  * Keeps a member's data in a directory.
  *
- * <p>It has no thread of its own. Its {@link Runner} calls {@link #take} and {@link #perform} alternately. Each round
- * takes all waiting tasks, appends their records, makes them durable by one fsync, and then reports them. The methods
- * of {@link MemberStore} only queue tasks. Other threads write snapshots and read them back (<i>beside</i> the
+ * <p>It has no thread of its own. Its {@link Runner} calls {@link #take} and {@link #perform} alternately. Each
+ * iteration takes all waiting tasks, appends their records, makes them durable by one fsync, and then reports them. The
+ * methods of {@link MemberStore} only queue tasks. Other threads write snapshots and read them back (<i>beside</i> the
  * storage's thread), so that appends need not wait. After a failure the store writes nothing more: only recovery at the
  * next start can find out which records are durable.
  *
@@ -456,7 +456,7 @@ final class DurableStore implements MemberStore {
         reportFailure();
     }
 
-    /** Reports a failure. If there is not even memory for the report, it follows in the next round. */
+    /** Reports a failure. If there is not even memory for the report, it follows in the next iteration. */
     private void reportFailure() {
         Throwable cause = unreported;
         if (cause != null) {

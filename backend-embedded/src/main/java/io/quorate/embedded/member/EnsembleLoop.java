@@ -36,10 +36,12 @@ public final class EnsembleLoop implements Runnable, Driving {
     private static final Logger log = EscapingLogger.of(EnsembleLoop.class);
 
     /** How often a helper looks for more work before it leaves the rest to the loop's thread. */
-    private static final int HELPING_ROUNDS = 64;
+    private static final int HELPING_ITERATIONS = 64;
 
-    /** How many rounds of work the loop's thread, or a helper with other duties, does before it checks the clock. */
-    private static final int ROUNDS_PER_LOOK = 4;
+    /**
+     * How many iterations of work the loop's thread, or a helper with other duties, does before it checks the clock.
+     */
+    private static final int ITERATIONS_PER_LOOK = 4;
 
     /** How long the thread leaves background work to helpers. */
     private static final long BACKGROUND_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -162,7 +164,7 @@ public final class EnsembleLoop implements Runnable, Driving {
 
     /** Does the announced work unless another thread does it. Called by any thread that holds no lock of the work. */
     public void help() {
-        help(HELPING_ROUNDS, false);
+        help(HELPING_ITERATIONS, false);
     }
 
     /**
@@ -177,29 +179,29 @@ public final class EnsembleLoop implements Runnable, Driving {
     /** Keeps a promise: helps until no work waits or a thread promises again. */
     public void helpAsPromised() {
         promisedUntil = monotonicNanos.getAsLong();
-        help(HELPING_ROUNDS, true);
+        help(HELPING_ITERATIONS, true);
     }
 
     /**
-     * Keeps the promise of a thread that has other duties: helps for a few rounds and leaves the rest to the loop's
+     * Keeps the promise of a thread that has other duties: helps for a few iterations and leaves the rest to the loop's
      * thread.
      */
     @Override
     public void helpBriefly() {
         promisedUntil = monotonicNanos.getAsLong();
-        help(ROUNDS_PER_LOOK, true);
+        help(ITERATIONS_PER_LOOK, true);
     }
 
     private boolean isHelpPromised() {
         return monotonicNanos.getAsLong() - promisedUntil < 0;
     }
 
-    private void help(int rounds, boolean untilPromised) {
+    private void help(int iterations, boolean untilPromised) {
         while (signalled && driving.tryLock()) {
             boolean finished;
             boolean foundMore;
             try {
-                finished = drive(rounds, untilPromised) && !work.isDone();
+                finished = drive(iterations, untilPromised) && !work.isDone();
                 boolean hadMore = hasMore;
                 runInBackground();
                 foundMore = hasMore && !hadMore;
@@ -227,8 +229,8 @@ public final class EnsembleLoop implements Runnable, Driving {
      *
      * @param untilPromised whether to leave the remaining work to another thread as soon as that promises to help
      */
-    private boolean drive(int rounds, boolean untilPromised) {
-        boolean idle = runUntilIdle(rounds, untilPromised);
+    private boolean drive(int iterations, boolean untilPromised) {
+        boolean idle = runUntilIdle(iterations, untilPromised);
         long now = monotonicNanos.getAsLong();
         if (now - nextTick >= 0) {
             nextTick = now + tickNanos;
@@ -237,7 +239,7 @@ public final class EnsembleLoop implements Runnable, Driving {
             } catch (Throwable e) {
                 continueAfter(e);
             }
-            idle &= runUntilIdle(rounds, untilPromised);
+            idle &= runUntilIdle(iterations, untilPromised);
         }
         long wakes = now + Math.min(nextTick - now, Math.max(1, work.nanosToTimer()));
         // The loop's thread would wake too late if the work has set an earlier timer. A helper then wakes it.
@@ -290,8 +292,8 @@ public final class EnsembleLoop implements Runnable, Driving {
     }
 
     /** Does the work; returns whether all of it was done. */
-    private boolean runUntilIdle(int rounds, boolean untilPromised) {
-        for (int round = 0; round < rounds; round++) {
+    private boolean runUntilIdle(int iterations, boolean untilPromised) {
+        for (int iteration = 0; iteration < iterations; iteration++) {
             signalled = false;
             try {
                 if (!work.runOnce()) {
@@ -304,8 +306,9 @@ public final class EnsembleLoop implements Runnable, Driving {
                 return true;
             }
             worked = true;
-            // Rounds may be long, and the other members wait for the heartbeat of a tick.
-            boolean tickIsDue = (round + 1) % ROUNDS_PER_LOOK == 0 && monotonicNanos.getAsLong() - nextTick >= 0;
+            // Iterations may be long, and the other members wait for the heartbeat of a tick.
+            boolean tickIsDue =
+                    (iteration + 1) % ITERATIONS_PER_LOOK == 0 && monotonicNanos.getAsLong() - nextTick >= 0;
             if (tickIsDue || (untilPromised && isHelpPromised())) {
                 signal();
                 return false;
@@ -326,7 +329,7 @@ public final class EnsembleLoop implements Runnable, Driving {
             // A helper that holds the lock also runs the ticks. Waiting for the lock would hold up all helpers.
             if (driving.tryLock()) {
                 try {
-                    drive(ROUNDS_PER_LOOK, true);
+                    drive(ITERATIONS_PER_LOOK, true);
                     if (work.isDone()) {
                         return;
                     }

@@ -43,7 +43,7 @@ final class LeaderDuties {
     private static final int MAX_BATCH = 256;
     private static final int REAP_BATCH = 256;
 
-    /** The time after which a round of the loop takes no further request of a ZooKeeper client. */
+    /** The time after which an iteration of the loop takes no further request of a ZooKeeper client. */
     private static final long PORT_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** A leader that did not run for so many ticks was paused, and cannot know whether a session was silent. */

@@ -310,7 +310,7 @@ public final class Member {
             worked |= serving.run();
             if (worked) {
                 protocol.stepAll();
-                // A storage in memory has already done what this round asked of it; one on a disk reports later.
+                // A storage in memory has already done what this iteration asked of it; one on a disk reports later.
                 if (inbox.drain()) {
                     protocol.stepAll();
                 }

@@ -53,7 +53,7 @@ final class StorageThreads implements DurableStore.Runner {
             } catch (InterruptedException e) {
                 log.warn("the storage of member {} was interrupted and continues", member);
             } catch (RuntimeException | Error e) {
-                // The store reports its failure in the next round, and still has to release the directory.
+                // The store reports its failure in the next iteration, and still has to release the directory.
             }
         }
     }

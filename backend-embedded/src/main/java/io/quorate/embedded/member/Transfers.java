@@ -154,7 +154,7 @@ final class Transfers {
 
     /**
      * Ends the complete transfers, and reads the next part if the budget allows it. The member calls this in each
-     * round.
+     * iteration.
      */
     void proceed() {
         if (receivers.isEmpty()) {

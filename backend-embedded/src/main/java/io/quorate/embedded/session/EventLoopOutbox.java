@@ -7,7 +7,7 @@ import java.util.List;
  * Batches the results, watch events and state changes that the ensemble's loop (which runs the members) passes to one
  * session's event loop (which runs the user's callbacks). It keeps their order.
  *
- * <p>The outbox passes them on when there are many, or at the next round of the ensemble's loop. Otherwise a thread
+ * <p>The outbox passes them on when there are many, or at the next iteration of the ensemble's loop. Otherwise a thread
  * that is faster than the ensemble would be woken for each of thousands of results. Confined to the ensemble's loop.
  */
 final class EventLoopOutbox {

@@ -35,7 +35,7 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
      * How many event loops a thread runs before it drives the ensemble's loop, which then handles the requests of all
      * their tasks as one batch.
      */
-    private static final int EVENT_LOOPS_PER_ROUND = 64;
+    private static final int EVENT_LOOPS_PER_ITERATION = 64;
 
     final Timers timers;
     final EnsembleLoop loop;
@@ -110,7 +110,7 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
                     && Thread.currentThread() instanceof Server server
                     && server.helping
                     && threads.contains(server)) {
-                // This thread runs the event loop as soon as it has finished its round of the ensemble's loop.
+                // This thread runs the event loop as soon as it has finished its iteration of the ensemble's loop.
                 return;
             }
             if (idle > 0) {
@@ -162,7 +162,7 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
         }
 
         private void runOthers() {
-            for (int i = 1; i < EVENT_LOOPS_PER_ROUND; i++) {
+            for (int i = 1; i < EVENT_LOOPS_PER_ITERATION; i++) {
                 SharedEventLoop eventLoop = poll();
                 if (eventLoop == null) {
                     return;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Connects the sessions of one process to the ensemble members that run in that process.
  *
  * <p>All work happens on the <i>ensemble's loop</i>. That is not a fixed thread: any thread that holds the loop's lock
- * runs it, and that lock is the only mutual exclusion here. In each <i>round</i> the lock holder calls
+ * runs it, and that lock is the only mutual exclusion here. In each iteration the lock holder calls
  * {@link #runOnce}, which runs the submitted commands and the due timers. The members run after it. Results collect in
  * one outbox per session until they are handed over to that session's <i>event loop</i>, which calls the user's code.
  *
@@ -51,8 +51,8 @@ public final class FrontEnd {
     private final ConcurrentLinkedQueue<Runnable> commands = new ConcurrentLinkedQueue<>();
     private final List<EventLoopOutbox> outboxes = new ArrayList<>();
     private boolean leaving;
-    private long roundNanos;
-    // The members and the sum of their versions in the last round. A member's version grows whenever it begins or
+    private long iterationNanos;
+    // The members and the sum of their versions in the last iteration. A member's version grows whenever it begins or
     // ceases to serve, and then each session checks whether it needs another member.
     private long seenVersion = -1;
     private List<Member> seenMembers = List.of();
@@ -85,12 +85,12 @@ public final class FrontEnd {
         this.eventLoops = eventLoops;
         this.random = random;
         this.connectionTimeout = connectionTimeout;
-        this.roundNanos = ticker.nanos();
+        this.iterationNanos = ticker.nanos();
     }
 
-    /** Returns when the present round began, on the ticker. It saves a reading of the clock for each task. */
-    public long roundNanos() {
-        return roundNanos;
+    /** Returns when the present iteration began, on the ticker. It saves a reading of the clock for each task. */
+    public long iterationNanos() {
+        return iterationNanos;
     }
 
     /** Gives the loop a command. Any thread may call this. */
@@ -101,8 +101,8 @@ public final class FrontEnd {
 
     /**
      * Queues a command like {@link #submit(Runnable)}, but wakes no thread if the caller runs or waits for the
-     * session's event loop. Such a caller next tries to take the loop's lock and run a round itself. If the lock is
-     * taken, its holder runs the command.
+     * session's event loop. Such a caller next tries to take the loop's lock and run an iteration itself. If the lock
+     * is taken, its holder runs the command.
      */
     void submit(ClosableEventLoop eventLoop, Runnable command) {
         commands.add(command);
@@ -114,14 +114,14 @@ public final class FrontEnd {
     /** Does all waiting work; returns whether there was any. */
     public boolean runOnce() {
         boolean worked = false;
-        roundNanos = ticker.nanos();
+        iterationNanos = ticker.nanos();
         // The members produced these results after the last call. They need not wait for the commands below.
         handOver();
         for (Runnable command = commands.poll(); command != null; command = commands.poll()) {
             worked = true;
             command.run();
         }
-        worked |= timers.run(roundNanos);
+        worked |= timers.run(iterationNanos);
         List<Member> running = members.get();
         long version = 0;
         for (Member member : running) {
@@ -137,7 +137,7 @@ public final class FrontEnd {
         if (hasNoMemberToWaitFor()) {
             List.copyOf(sessions).forEach(session -> session.core.endIfClosing());
         }
-        // The commands and timers of this round may have produced more results.
+        // The commands and timers of this iteration may have produced more results.
         handOver();
         return worked;
     }
@@ -155,7 +155,7 @@ public final class FrontEnd {
         return leaving && members.get().stream().noneMatch(Member::mayServe);
     }
 
-    /** Empties an outbox at the next round of the loop. */
+    /** Empties an outbox at the next iteration of the loop. */
     void handOverSoon(EventLoopOutbox outbox) {
         outboxes.add(outbox);
         wakeUp.run();

@@ -267,8 +267,8 @@ final class SessionLink implements Serving.Client {
     }
 
     private void send(SessionOperation<?> operation, Serving to) {
-        // The start of the loop's round saves a clock reading. An earlier time only shortens the session's lease.
-        operation.begin(frontEnd.roundNanos());
+        // The start of the loop's iteration saves a clock reading. An earlier time only shortens the session's lease.
+        operation.begin(frontEnd.iterationNanos());
         bytesInFlight += operation.bytes;
         sent.add(operation);
         if (operation instanceof SessionOperation.Writing<?> write) {

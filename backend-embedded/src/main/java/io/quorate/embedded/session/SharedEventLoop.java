@@ -303,7 +303,7 @@ final class SharedEventLoop implements ClosableEventLoop {
     private void runAsWaiter(CompletableFuture<?> operation, Waiter waiter, Duration atMost) {
         OptionalLong limit = OptionalLong.empty();
         boolean heard = false;
-        // Run the operation's first tasks, so that the loop finds their requests in its first round.
+        // Run the operation's first tasks, so that the loop finds their requests in its first iteration.
         runUntil(operation);
         while (!operation.isDone()) {
             loop.help();

@@ -39,7 +39,7 @@ final class ClientConnection {
 
     static final long MAX_TIMEOUT_MILLIS = 60_000;
 
-    /** From this cost on, a read must not bypass the scheduler if the loop's round is already too long. */
+    /** From this cost on, a read must not bypass the scheduler if the loop's iteration is already too long. */
     private static final int EXPENSIVE_BYTES = 64 << 10;
 
     private static final LimitLog.Reached EXPENSIVE = new LimitLog.Reached(
@@ -206,7 +206,7 @@ final class ClientConnection {
             arrivals = new ArrayDeque<>(frames.size());
         }
         frames.forEach(
-                frame -> arrivals.add(new Arrival(frame, clients.ensemble().roundNanos())));
+                frame -> arrivals.add(new Arrival(frame, clients.ensemble().iterationNanos())));
         schedule();
         run(this::touchSession);
     }
@@ -371,7 +371,7 @@ final class ClientConnection {
         session = id;
         this.timeoutMillis = timeoutMillis;
         signNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis) / 6;
-        heardNanos = clients.ensemble().roundNanos();
+        heardNanos = clients.ensemble().iterationNanos();
         clients.begin(id, this);
         stage = Stage.OPEN;
         replies.writeSession(timeoutMillis, id, password, withReadOnly);
@@ -523,7 +523,7 @@ final class ClientConnection {
 
     /** Sends an empty batch as a sign of life, unless another batch went to the leader recently. */
     private void touchSession() {
-        if (stage == Stage.OPEN && clients.ensemble().roundNanos() - heardNanos > signNanos) {
+        if (stage == Stage.OPEN && clients.ensemble().iterationNanos() - heardNanos > signNanos) {
             submit(new Request.Batch(session, connection, List.of(), List.of()), result -> {});
         }
     }
@@ -533,7 +533,7 @@ final class ClientConnection {
      * even if the connection ends.
      */
     private void submit(Request batch, Consumer<Result> outcome) {
-        heardNanos = clients.ensemble().roundNanos();
+        heardNanos = clients.ensemble().iterationNanos();
         Serving serving = clients.member().map(Member::requireServing).orElse(null);
         if (serving == null) {
             end();

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
  * The socket of a ZooKeeper client, with its buffers. The selector thread of the {@link PortServer} reads from it. The
  * ensemble's loop (<i>the loop</i>), which runs the members, writes to it.
  *
- * <p>The replies of one round of the loop are sent together at the beginning of the next one. If the socket takes only
- * a part, the selector reports when it takes more.
+ * <p>The replies of one iteration of the loop are sent together at the beginning of the next one. If the socket takes
+ * only a part, the selector reports when it takes more.
  *
  * <p>The connection charges its buffers to an account of the port's {@link MemoryBudget}, which calls {@link #evict} if
  * it has to free that memory.
@@ -192,7 +192,7 @@ final class ClientSocket {
         onSent = task;
     }
 
-    /** Schedules sending the output in the next round of the loop. */
+    /** Schedules sending the output in the next iteration of the loop. */
     void sendSoon() {
         chargeOutput();
         if (!sending) {
@@ -295,7 +295,7 @@ final class ClientSocket {
         account.close();
         try {
             channel.close();
-            // The selector keeps the connection and its file until its next round.
+            // The selector keeps the connection and its file until its next selection.
             key.selector().wakeup();
         } catch (IOException e) {
             log.debug("could not close the connection of a ZooKeeper client at {}", address, e);

@@ -8,20 +8,20 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how much time the ZooKeeper port spends on watch events in one round of the ensemble's loop. Unlike requests,
- * events cannot be postponed, and their number is the product of changes and watchers. Beyond the limit, the clients
- * that caused most of the work lose their connections. Confined to that loop.
+ * Limits how much time the ZooKeeper port spends on watch events in one iteration of the ensemble's loop. Unlike
+ * requests, events cannot be postponed, and their number is the product of changes and watchers. Beyond the limit, the
+ * clients that caused most of the work lose their connections. Confined to that loop.
  *
  * <p>Each watch that a change visits counts as an event, whether or not its client gets one. Above {@link #MAX_EVENTS},
  * the heaviest connections close until an eighth is left. Their work is already done, so a second limit bounds the
- * round: above {@link #MAX_SPENT}, each connection with more than {@link #SHARE} events closes. The caller counts
+ * iteration: above {@link #MAX_SPENT}, each connection with more than {@link #SHARE} events closes. The caller counts
  * first, and then calls {@link #enforce}.
  */
 final class EventWork {
 
     private static final long MAX_EVENTS = 1_000_000;
 
-    /** The work of a round, with that of closed connections, from which each connection gets only its share. */
+    /** The work of an iteration, with that of closed connections, from which each connection gets only its share. */
     private static final long MAX_SPENT = 2 * MAX_EVENTS;
 
     private static final long SHARE = 100;
@@ -32,21 +32,21 @@ final class EventWork {
     private static final LimitLog.Reached LIMIT = new LimitLog.Reached(
             MAX_EVENTS, "watch events at a time", "use fewer persistent watches on nodes that change often");
 
-    private final LongSupplier roundNanos;
+    private final LongSupplier iterationNanos;
     private Map<ClientConnection, Long> byClient = new HashMap<>();
-    /** The start time of the round to which the counts belong. The first count of another round resets them. */
-    private long round;
+    /** The start time of the iteration to which the counts belong. The first count of another iteration resets them. */
+    private long iteration;
 
-    /** The work of this round without that of the connections that {@link #closeHeaviest} has closed. */
+    /** The work of this iteration without that of the connections that {@link #closeHeaviest} has closed. */
     private long total;
 
-    /** All work of this round. */
+    /** All work of this iteration. */
     private long spent;
 
     private final List<ClientConnection> beyondShare = new ArrayList<>();
 
-    EventWork(LongSupplier roundNanos) {
-        this.roundNanos = roundNanos;
+    EventWork(LongSupplier iterationNanos) {
+        this.iterationNanos = iterationNanos;
     }
 
     /** Counts a watch that a change visits. Closes no connection, so the caller may iterate over watches. */
@@ -64,8 +64,8 @@ final class EventWork {
     }
 
     private void count(ClientConnection client, long events) {
-        if (round != roundNanos.getAsLong()) {
-            round = roundNanos.getAsLong();
+        if (iteration != iterationNanos.getAsLong()) {
+            iteration = iterationNanos.getAsLong();
             byClient = new HashMap<>();
             total = 0;
             spent = 0;

@@ -66,7 +66,7 @@ final class MemberClients implements Serving.Observer {
         this.settings = settings;
         this.resources = resources;
         this.window = new WriteWindow(resources.scheduler());
-        this.watches = new PortWatches(new EventWork(ensemble::roundNanos));
+        this.watches = new PortWatches(new EventWork(ensemble::iterationNanos));
         this.scratch = new RecordOutput(resources.memory().maxReplyBytes());
         this.id = id;
         this.address = address;
@@ -133,7 +133,7 @@ final class MemberClients implements Serving.Observer {
         }
         clients.add(client);
         pendingConnections
-                .add(client, client.address(), ensemble.roundNanos())
+                .add(client, client.address(), ensemble.iterationNanos())
                 .ifPresent(leaving -> leaving.endAt(pendingConnections.limits().ofConnections()));
         sweepLater();
     }
@@ -153,7 +153,7 @@ final class MemberClients implements Serving.Observer {
     private void sweep() {
         sweeping = false;
         pendingConnections
-                .expire(ensemble.roundNanos())
+                .expire(ensemble.iterationNanos())
                 .forEach(late -> late.endAt(pendingConnections.limits().ofSilence()));
         sweepLater();
     }

@@ -46,9 +46,9 @@ public final class PortServer implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     /** How many TLS connections are accepted before the others are read again. Each takes about a millisecond. */
-    private static final int HANDSHAKES_PER_ROUND = 16;
+    private static final int HANDSHAKES_PER_ITERATION = 16;
 
-    private static final int CONNECTIONS_PER_ROUND = 256;
+    private static final int CONNECTIONS_PER_ITERATION = 256;
 
     private static final Duration MEMORY_PAUSE = Duration.ofMillis(2);
 
@@ -240,7 +240,7 @@ public final class PortServer implements AutoCloseable {
     private void accept(SelectionKey key, MemberClients clients) {
         try {
             ServerSocketChannel listener = (ServerSocketChannel) key.channel();
-            int most = tls == null ? CONNECTIONS_PER_ROUND : HANDSHAKES_PER_ROUND;
+            int most = tls == null ? CONNECTIONS_PER_ITERATION : HANDSHAKES_PER_ITERATION;
             for (int i = 0; i < most; i++) {
                 SocketChannel channel = listener.accept();
                 if (channel == null) {

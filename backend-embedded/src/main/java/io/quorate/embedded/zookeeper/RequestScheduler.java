@@ -13,14 +13,14 @@ import java.util.function.BooleanSupplier;
  * keeps them from starving the members and the application.
  *
  * <p>A connection works in steps of one request. The connection that has used the least time goes next (Goyal, Vin,
- * Cheng: "Start-time Fair Queueing", SIGCOMM 1996). When the steps of one round have used their slice, the port pauses
- * for a quarter of that time. Confined to the ensemble's loop.
+ * Cheng: "Start-time Fair Queueing", SIGCOMM 1996). When the steps of one iteration have used their slice, the port
+ * pauses for a quarter of that time. Confined to the ensemble's loop.
  */
 final class RequestScheduler {
 
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** The time of one round from which on work that cannot wait is refused. */
+    /** The time of one iteration from which on work that cannot wait is refused. */
     private static final long OVER_BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The work of one connection. Its {@code virtualNanos} is its used time, and its {@code number} breaks ties. */
@@ -42,8 +42,8 @@ final class RequestScheduler {
     // The used time of the task that ran last. A task that becomes ready starts from here at least.
     private long virtualNanos;
     private long lastNumber;
-    // The start time of the present round, which identifies it, and the time that the port has used in it.
-    private long roundNanos;
+    // The start time of the present iteration, which identifies it, and the time that the port has used in it.
+    private long iterationNanos;
     private long usedNanos;
     private boolean running;
     private boolean paused;
@@ -52,7 +52,7 @@ final class RequestScheduler {
         this.ensemble = ensemble;
     }
 
-    /** Runs the steps of a task: now if there is time, otherwise in later rounds. */
+    /** Runs the steps of a task: now if there is time, otherwise in later iterations. */
     void schedule(Task task) {
         scheduleAll(List.of(task));
     }
@@ -64,13 +64,13 @@ final class RequestScheduler {
 
     /** Runs work that cannot be queued, and counts its time. */
     void runNow(Runnable work) {
-        noteRound();
+        noteIteration();
         long began = ensemble.nanos();
         work.run();
         usedNanos += ensemble.nanos() - began;
     }
 
-    /** Returns whether this round has taken far longer than its slice. */
+    /** Returns whether this iteration has taken far longer than its slice. */
     boolean isOverBudget() {
         return usedNanos > OVER_BUDGET_NANOS;
     }
@@ -85,9 +85,9 @@ final class RequestScheduler {
         }
     }
 
-    private void noteRound() {
-        if (roundNanos != ensemble.roundNanos()) {
-            roundNanos = ensemble.roundNanos();
+    private void noteIteration() {
+        if (iterationNanos != ensemble.iterationNanos()) {
+            iterationNanos = ensemble.iterationNanos();
             usedNanos = 0;
         }
     }
@@ -96,7 +96,7 @@ final class RequestScheduler {
         if (running || paused) {
             return;
         }
-        noteRound();
+        noteIteration();
         running = true;
         try {
             while (!ready.isEmpty() && usedNanos < SLICE_NANOS) {

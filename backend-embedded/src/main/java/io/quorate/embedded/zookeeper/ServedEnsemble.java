@@ -28,10 +28,10 @@ public interface ServedEnsemble {
     /** Runs a task as soon as a member is not paused: now, unless a test pauses it. Only the loop calls this. */
     void whenAwake(int id, Runnable task);
 
-    /** Returns the time at which the present round of the loop began, in nanoseconds. Only the loop calls this. */
-    long roundNanos();
+    /** Returns the time at which the present iteration of the loop began, in nanoseconds. Only the loop calls this. */
+    long iterationNanos();
 
-    /** Returns the present time on the clock of {@link #roundNanos}. Any thread may call this. */
+    /** Returns the present time on the clock of {@link #iterationNanos}. Any thread may call this. */
     long nanos();
 
     /** Returns the recent state of all members, also of those in other processes. */

@@ -27,7 +27,7 @@ final class Traffic {
         sent++;
     }
 
-    /** Counts a request with the time from the round in which it arrived to its reply. */
+    /** Counts a request with the time from the iteration in which it arrived to its reply. */
     void countAnswered(long nanos) {
         minNanos = answered == 0 ? nanos : Math.min(minNanos, nanos);
         maxNanos = Math.max(maxNanos, nanos);

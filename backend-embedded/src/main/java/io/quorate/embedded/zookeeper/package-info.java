@@ -12,7 +12,7 @@
  *           ClientWrite         translates changes into a batch, which the member passes on to the leader
  *           ClientRead          answers from the member's own state, and sets watches
  *           MemberClients       observes the member: a transaction fires watches, then answers its request
- *           ClientSocket        sends the output of one round of the loop in one write
+ *           ClientSocket        sends the output of one iteration of the loop in one write
  * }</pre>
  *
  * <p>The selector's thread also helps the loop, so that most requests need no other thread.
@@ -21,7 +21,7 @@
  *
  * <p>The heap and the loop belong to the application. {@code MemoryBudget} bounds the memory of all connections,
  * {@code RequestScheduler} their time, {@code WriteWindow} their writes in flight, and {@code EventWork} the events of
- * one round. {@code LimitLog} names the limit that a client has reached.
+ * one iteration. {@code LimitLog} names the limit that a client has reached.
  *
  * <h2>What always holds</h2>
  *

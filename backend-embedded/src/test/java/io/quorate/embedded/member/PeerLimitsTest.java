@@ -66,7 +66,7 @@ final class PeerLimitsTest {
         int ticks = 0;
         for (; !ensemble.member(1).isServing(); ticks++) {
             assertThat(ticks).isLessThan(500);
-            ensemble.node(3).roundsPerTick = ticks % 4 == 0 ? 1 : 0;
+            ensemble.node(3).iterationsPerTick = ticks % 4 == 0 ? 1 : 0;
             ensemble.tick();
         }
 
@@ -121,12 +121,12 @@ final class PeerLimitsTest {
         ensemble.stop(1);
         ensemble.writeAll(2, 5, VALUE_BYTES);
         ensemble.node(1).heapBytes = SMALL_HEAP;
-        ensemble.node(3).roundsPerTick = 0;
+        ensemble.node(3).iterationsPerTick = 0;
         ensemble.start(1);
         Member first = ensemble.member(1);
         ensemble.until(() -> first.epoch() != 0);
-        ensemble.node(1).roundsPerTick = 0;
-        ensemble.node(3).roundsPerTick = Integer.MAX_VALUE;
+        ensemble.node(1).iterationsPerTick = 0;
+        ensemble.node(3).iterationsPerTick = Integer.MAX_VALUE;
 
         for (int i = 0; i < 20; i++) {
             ensemble.write(2, 0, VALUE_BYTES);
@@ -136,7 +136,7 @@ final class PeerLimitsTest {
                 .as("the log begins after the received snapshot")
                 .isGreaterThan(first.applied());
         assertThat(first.leader()).isZero();
-        ensemble.node(1).roundsPerTick = Integer.MAX_VALUE;
+        ensemble.node(1).iterationsPerTick = Integer.MAX_VALUE;
         ensemble.until(first::isServing);
     }
 

@@ -45,7 +45,7 @@ public final class SteppedEnsemble {
         int format = ZabConfig.NEWEST_FORMAT;
 
         /** How many tasks of the store run in each tick, at most. */
-        int roundsPerTick = Integer.MAX_VALUE;
+        int iterationsPerTick = Integer.MAX_VALUE;
 
         private final ArrayDeque<Runnable> beside = new ArrayDeque<>();
 
@@ -69,7 +69,7 @@ public final class SteppedEnsemble {
     private final Map<Integer, Node> nodes = new TreeMap<>();
     private final Map<Integer, Member> members = new TreeMap<>();
     private final Map<Integer, DurableStore> stores = new TreeMap<>();
-    private final Map<Integer, Integer> rounds = new TreeMap<>();
+    private final Map<Integer, Integer> iterations = new TreeMap<>();
     private final Set<Integer> paused = new HashSet<>();
     private final List<Integer> ids;
     private final EnsembleDirectory directory;
@@ -174,7 +174,7 @@ public final class SteppedEnsemble {
 
     public void tick() {
         nanos += TimeUnit.MILLISECONDS.toNanos(100);
-        rounds.clear();
+        iterations.clear();
         stores.values().forEach(DurableStore::perform);
         List<Integer> running =
                 members.keySet().stream().filter(id -> !paused.contains(id)).toList();
@@ -193,13 +193,13 @@ public final class SteppedEnsemble {
     private boolean runStore(int id) {
         DurableStore store = Objects.requireNonNull(stores.get(id));
         try {
-            if (rounds.getOrDefault(id, 0) >= node(id).roundsPerTick || !store.take(0)) {
+            if (iterations.getOrDefault(id, 0) >= node(id).iterationsPerTick || !store.take(0)) {
                 return false;
             }
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
-        rounds.merge(id, 1, Integer::sum);
+        iterations.merge(id, 1, Integer::sum);
         store.perform();
         node(id).awaitBeside();
         return true;

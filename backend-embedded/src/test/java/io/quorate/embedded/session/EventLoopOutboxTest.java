@@ -45,7 +45,7 @@ class EventLoopOutboxTest {
     }
 
     @Test
-    void tasksOfferedByACommandAreHandedOverInTheSameRound() {
+    void tasksOfACommandAreHandedOverInTheSameIteration() {
         frontEnd.submit(() -> offer(1));
         frontEnd.runOnce();
         assertThat(run()).containsExactly(0);

@@ -83,7 +83,7 @@ final class EventWorkTest {
 
     /** Each group alone stays below the limit, and the last one causes little work. */
     @Test
-    void closingWatchersDoesNotRenewTheLimitOfARound() throws IOException {
+    void closingWatchersDoesNotRenewTheLimitOfAnIteration() throws IOException {
         List<NodeChange> changes = new ArrayList<>();
         List<ClientConnection> last = List.of();
         for (int group = 0; group < 10; group++) {

@@ -67,7 +67,7 @@ final class PortServerTest {
         }
 
         @Override
-        public long roundNanos() {
+        public long iterationNanos() {
             return nanos;
         }
 

@@ -190,8 +190,8 @@ public final class Circuit {
                 close(now);
             } else if (next == State.OPEN) {
                 Open before = trial.before();
-                // The maximum keeps the round from overflowing.
-                moveTo(new Open(now, Math.max(before.round(), before.round() + 1), before.openedBy()));
+                // The maximum keeps the count from overflowing.
+                moveTo(new Open(now, Math.max(before.failedTrials(), before.failedTrials() + 1), before.openedBy()));
             }
         }
     }
@@ -274,7 +274,7 @@ public final class Circuit {
     /** Returns the whole length of the present or next wait, in nanoseconds. */
     public long waitNanos() {
         Phase seen = phase;
-        return options.waitNanos(seen instanceof Closed ? 0 : lastOpen(seen).round());
+        return options.waitNanos(seen instanceof Closed ? 0 : lastOpen(seen).failedTrials());
     }
 
     /** Returns the nanoseconds until an open circuit permits a trial; 0 in another state. */
@@ -288,7 +288,7 @@ public final class Circuit {
     }
 
     private long waitLeft(Open open, long now) {
-        return Math.max(0, options.waitNanos(open.round()) - (now - open.sinceNanos()));
+        return Math.max(0, options.waitNanos(open.failedTrials()) - (now - open.sinceNanos()));
     }
 
     private static Open lastOpen(Phase notClosed) {

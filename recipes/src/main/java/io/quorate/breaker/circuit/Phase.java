@@ -21,10 +21,10 @@ public sealed interface Phase {
     /**
      * Calls are rejected.
      *
-     * @param round the number of trials that have failed since the circuit was closed
+     * @param failedTrials the number of trials that have failed since the circuit was closed
      * @param openedBy the calls that ended the closed state
      */
-    record Open(long sinceNanos, int round, CallCounts openedBy) implements Phase {
+    record Open(long sinceNanos, int failedTrials, CallCounts openedBy) implements Phase {
         @Override
         public State state() {
             return State.OPEN;

@@ -25,7 +25,7 @@ public final class GuardedBackendOptions {
             .slowCallDurationThreshold(Duration.ofSeconds(2))
             .probeTimeout(Duration.ofSeconds(2))
             .permittedNumberOfCallsInHalfOpenState(1)
-            .waitIntervalFunctionInOpenState(round -> Duration.ofSeconds(Math.min(30, 1L << round)))
+            .waitIntervalFunctionInOpenState(attempt -> Duration.ofSeconds(Math.min(30, 1L << attempt)))
             .build();
 
     /** A copy of the builder, which never changes. */

@@ -40,7 +40,7 @@ final class StateCache implements AutoCloseable {
     private static final List<Kind> QUEUES =
             List.of(Kind.LOCK, Kind.READ_WRITE_LOCK, Kind.SEMAPHORE, Kind.LEADERSHIP, Kind.JOB);
 
-    private static final Duration ROUND = Duration.ofSeconds(5);
+    private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(5);
 
     final OnDemandWatch<BreakerSnapshot> breakers;
     final OnDemandWatch<Integer> permitOverrides;
@@ -94,8 +94,8 @@ final class StateCache implements AutoCloseable {
         watchers.addAll(queues.values());
         timer.scheduleWithFixedDelay(
                 () -> watchers.forEach(OnDemandWatch::closeIfUnused),
-                ROUND.toNanos(),
-                ROUND.toNanos(),
+                CLEANUP_INTERVAL.toNanos(),
+                CLEANUP_INTERVAL.toNanos(),
                 TimeUnit.NANOSECONDS);
     }
 

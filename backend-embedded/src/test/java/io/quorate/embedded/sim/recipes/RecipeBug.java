@@ -73,7 +73,7 @@ public enum RecipeBug {
             "void failed(QuorateException cause) {"
                     + " Ticket former = parts.size() == 1 ? ticket : null;"
                     + " if (former != null && cause instanceof SessionExpiredException) {"
-                    + " context.session().thenAccept(next -> complete(List.of(new Round(ClientQueues.of(context, next)).parts.get(0).own(former))));"
+                    + " context.session().thenAccept(next -> complete(List.of(new SessionAttempt(ClientQueues.of(context, next)).parts.get(0).own(former))));"
                     + " } else if (giveUp()) { retryOrFail(cause); } }"),
     /** A session does not report the gap after a disconnection. */
     GAP_IS_NOT_TOLD(

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A member sends its messages at the end of a round, after others have got their results. */
-class MemberRoundTest {
+/** A member sends its messages at the end of an iteration, after others have got their results. */
+class MemberIterationTest {
 
     private final List<String> asked = new ArrayList<>();
 
@@ -51,7 +51,7 @@ class MemberRoundTest {
     }
 
     @Test
-    void sentMessagesLeaveAlthoughTheRoundFails() {
+    void sentMessagesLeaveAlthoughTheIterationFails() {
         MemberSettings settings = TestSettings.of(1, List.of(1, 2));
         MemberSlot slot = new MemberSlot(1, null, 1, Driving.NONE);
         slot.start(settings, id -> new Failing(), store -> store, () -> {});
