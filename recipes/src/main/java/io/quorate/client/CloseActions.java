@@ -16,15 +16,15 @@ import org.slf4j.Logger;
 /**
  * The actions that stop the recipes of a client before its session closes. Safe for use by many threads.
  *
- * <p>They run in two steps. The last step stops the things that the tasks of other recipes may need until they have
- * ended. An action that is added after its step has begun runs at once.
+ * <p>They run in two phases. The last phase stops the things that the tasks of other recipes may need until they have
+ * ended. An action that is added after its phase has begun runs at once.
  */
 final class CloseActions {
 
     private static final Logger log = EscapingLogger.of(CloseActions.class);
 
-    private final Step first = new Step();
-    private final Step last = new Step();
+    private final Phase first = new Phase();
+    private final Phase last = new Phase();
 
     /** See {@link RecipeContext#onClose}. */
     Subscription add(Supplier<? extends CompletableFuture<?>> action) {
@@ -46,7 +46,7 @@ final class CloseActions {
     }
 
     /** Actions that run at the same time. */
-    private static final class Step {
+    private static final class Phase {
 
         private final ReentrantLock lock = new ReentrantLock();
         private final Map<Object, Supplier<? extends CompletableFuture<?>>> actions = new LinkedHashMap<>();
@@ -67,7 +67,7 @@ final class CloseActions {
                 hasBegun = true;
                 return List.copyOf(actions.values());
             });
-            return CompletableFuture.allOf(all.stream().map(Step::begin).toArray(CompletableFuture<?>[]::new))
+            return CompletableFuture.allOf(all.stream().map(Phase::begin).toArray(CompletableFuture<?>[]::new))
                     .exceptionally(failure -> null);
         }
 

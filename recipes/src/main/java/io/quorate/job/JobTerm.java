@@ -102,9 +102,9 @@ final class JobTerm {
     CompletableFuture<Void> start() {
         begunNanos = nanos();
         isBusy = false;
-        term.onStop(() -> step(this::stopping));
-        term.onLost(cause -> step(this::finishIfLost));
-        step(this::look);
+        term.onStop(() -> execute(this::stopping));
+        term.onLost(cause -> execute(this::finishIfLost));
+        execute(this::look);
         return end;
     }
 
@@ -139,13 +139,13 @@ final class JobTerm {
     }
 
     /**
-     * Runs a step in the job's serial executor. If it fails, perhaps because of the user's clock, this term ends, and
-     * the next instance has its own.
+     * Runs an action in the job's serial executor. If it fails, perhaps because of the user's clock, this term ends,
+     * and the next instance has its own.
      */
-    private void step(Runnable step) {
+    private void execute(Runnable action) {
         job.serialExecutor().execute(() -> {
             try {
-                step.run();
+                action.run();
             } catch (Throwable e) {
                 finish(UserCode.readable(e));
             }
@@ -173,7 +173,7 @@ final class JobTerm {
             hasToLookAgain = false;
             job.entry()
                     .change(term.guard(), this::claim)
-                    .whenComplete((decision, failure) -> step(() -> looked(decision, failure)));
+                    .whenComplete((decision, failure) -> execute(() -> looked(decision, failure)));
         }
     }
 
@@ -278,7 +278,7 @@ final class JobTerm {
         claim = null;
         execution = started;
         started.start(DueTimes.isRepeated(decision.record(), run.dueAt()))
-                .thenAccept(result -> step(() -> {
+                .thenAccept(result -> execute(() -> {
                     execution = null;
                     if (started.hasBegun()) {
                         ended(run, decision.requested(), result, Duration.ofNanos(nanos() - startedNanos));
@@ -328,7 +328,7 @@ final class JobTerm {
 
     private void record(Supplier<CompletableFuture<?>> change) {
         change.get()
-                .whenComplete((done, failure) -> step(() -> {
+                .whenComplete((done, failure) -> execute(() -> {
                     if (failure == null) {
                         claim = null;
                         succeeded = null;

@@ -288,7 +288,7 @@ public interface RecipeContext extends RecipeHost {
     }
 
     /**
-     * Registers an action for the first step of closing the client, while its session is still open. If that step has
+     * Registers an action for the first phase of closing the client, while its session is still open. If that phase has
      * begun, the action runs at once. {@link Recipe} does this for its subclasses.
      *
      * @param action must not block. The client waits for its future, which must complete even while the backend is down
@@ -297,13 +297,13 @@ public interface RecipeContext extends RecipeHost {
     Subscription onClose(Supplier<? extends CompletableFuture<?>> action);
 
     /**
-     * Registers an action for the second step of closing, for something that the tasks of other recipes may need until
+     * Registers an action for the second phase of closing, for something that the tasks of other recipes may need until
      * they have stopped. Otherwise like {@link #onClose}.
      */
     Subscription onCloseLast(Supplier<? extends CompletableFuture<?>> action);
 
     /**
-     * Registers an action for the last step of closing. The session's event loop runs it, and then closes the session
+     * Registers an action for the last phase of closing. The session's event loop runs it, and then closes the session
      * in the same task. Leases end here, before the backend can grant them to another client. The registration lasts as
      * long as the client.
      */

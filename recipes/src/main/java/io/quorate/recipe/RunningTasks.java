@@ -19,8 +19,8 @@ import org.slf4j.Logger;
  * The user's tasks that run under a lock of one client. A closing client asks them to stop, and keeps its session until
  * they have ended, at most for the operation timeout. Safe for use by many threads.
  *
- * <p>This happens in the {@linkplain RecipeContext#onCloseLast second step} of closing, because a job may use locks
- * while it finishes in the first step.
+ * <p>This happens in the {@linkplain RecipeContext#onCloseLast second phase} of closing, because a job may use locks
+ * while it finishes in the first phase.
  */
 @ForAuthors
 public final class RunningTasks {

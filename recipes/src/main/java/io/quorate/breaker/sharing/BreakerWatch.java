@@ -39,7 +39,7 @@ import org.slf4j.Logger;
  * watches, and a new or idle breaker knows the shared state at its next call.
  *
  * <p>Each breaker has a <i>root</i> key. The entries below it are an operator's override and one <i>report</i> for each
- * instance. After a change of them or of the connection, this class lets the breaker <i>step</i>: publish its own
+ * instance. After a change of them or of the connection, this class lets the breaker sync: publish its own
  * report and decide again. It also limits the number of reports, and starts the periodic cleanup. Its lock guards this
  * class and the {@link Sharing} of all breakers of the client.
  */
@@ -117,7 +117,7 @@ final class BreakerWatch {
         start();
         lock.run(() -> {
             breakers.computeIfAbsent(breaker.root(), first -> new ArrayList<>()).add(new WeakReference<>(breaker));
-            breaker.step();
+            breaker.sync();
         });
     }
 
@@ -208,7 +208,7 @@ final class BreakerWatch {
         } else if (state == SessionState.SUSPENDED) {
             // A batch follows the reconnection, even if nothing has changed.
             isCurrent = false;
-            stepAll();
+            syncAll();
         }
     }
 
@@ -219,7 +219,7 @@ final class BreakerWatch {
         reports.clear();
         timer.cancel();
         timer = newTimer();
-        stepAll();
+        syncAll();
     }
 
     private void tickLater() {
@@ -291,7 +291,7 @@ final class BreakerWatch {
         }
         if (isCurrent) {
             isCurrent = false;
-            stepAll();
+            syncAll();
         }
     }
 
@@ -314,9 +314,9 @@ final class BreakerWatch {
         boolean wasCurrent = isCurrent;
         isCurrent = source.state() == SessionState.CONNECTED;
         if (isCurrent == wasCurrent) {
-            changes.keySet().forEach(this::step);
+            changes.keySet().forEach(this::sync);
         } else {
-            stepAll();
+            syncAll();
         }
     }
 
@@ -328,15 +328,15 @@ final class BreakerWatch {
         }
     }
 
-    private void stepAll() {
-        List.copyOf(breakers.keySet()).forEach(this::step);
+    private void syncAll() {
+        List.copyOf(breakers.keySet()).forEach(this::sync);
     }
 
-    private void step(Key root) {
+    private void sync(Key root) {
         breakers.getOrDefault(root, List.of()).stream()
                 .map(WeakReference::get)
                 .filter(Objects::nonNull)
-                .forEach(Sharing::step);
+                .forEach(Sharing::sync);
     }
 
     // ---------------------------------------------------------------- reports

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 
 /**
  * Keeps the report of one breaker in the backend, with one commit at a time. The report shows the breaker's state and
- * recent calls to other instances, and ends with the session. {@link Sharing} calls this class in each <i>step</i>:
+ * recent calls to other instances, and ends with the session. {@link Sharing} calls this class in each sync:
  * after each change, and at each <i>tick</i>, which comes once a second. Guarded by the lock of the client's
  * {@link BreakerWatch}.
  */
@@ -51,7 +51,7 @@ final class ReportWriter {
         Session session = watch.session();
         Key key = key();
         if (session == null || key == null || !watch.isCurrent() || isCommitting) {
-            // The watch or the commit causes another step.
+            // The watch or the commit causes another sync.
             return true;
         }
         Report stored = entries.report(key);
@@ -95,7 +95,7 @@ final class ReportWriter {
 
     private boolean send(Session session, Commit.Builder commit) {
         isCommitting = true;
-        // The commit may fail at once, and the caller is in the middle of a step.
+        // The commit may fail at once, and the caller is in the middle of a sync.
         watch.lock()
                 .afterRelease(() -> watch.commits().add(() -> Failures.commit(session, commit.build()), this::ended));
         return true;

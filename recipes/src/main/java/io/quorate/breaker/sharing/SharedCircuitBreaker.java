@@ -313,7 +313,7 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
             }
             circuit.reconfigure(options);
         });
-        sharing.step();
+        sharing.sync();
         registry.keep(this);
     }
 

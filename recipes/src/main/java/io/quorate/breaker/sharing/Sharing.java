@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each instance publishes a <i>report</i> with its state, its recent calls and its <i>turn</i>: the number of its
  * latest trial, which is one more than the highest that it saw in any report. An instance is <i>failing</i> if its
- * latest call failed or was slow. A <i>step</i> publishes the report and computes the {@code Advice} again. A
- * <i>tick</i> is the step that runs once a second while the breaker has calls or is not closed.
+ * latest call failed or was slow. A sync publishes the report and computes the {@code Advice} again. A
+ * <i>tick</i> is the sync that runs once a second while the breaker has calls or is not closed.
  *
  * <p>Safe for use by many threads. No method waits for the backend, and a breaker with regular calls takes no lock.
  */
@@ -56,7 +56,7 @@ public final class Sharing implements AutoCloseable {
     }
 
     /**
-     * The results of a step, for threads without the lock. {@code trialNanos} is the earliest time of the next trial.
+     * The results of a sync, for threads without the lock. {@code trialNanos} is the earliest time of the next trial.
      * {@code evidence} has the calls of other instances that may help to open this breaker.
      */
     private record Advice(
@@ -67,7 +67,7 @@ public final class Sharing implements AutoCloseable {
     private final Breaker breaker;
     private final ReportWriter writer;
 
-    // Calls set these fields, and the next step reads them.
+    // Calls set these fields, and the next sync reads them.
     private volatile boolean hadCall;
     private volatile boolean hadOutcome;
     private volatile boolean hadSuccess;
@@ -102,7 +102,7 @@ public final class Sharing implements AutoCloseable {
         this.watch = watch;
         this.root = root;
         this.breaker = breaker;
-        this.writer = new ReportWriter(watch, root, this::step);
+        this.writer = new ReportWriter(watch, root, this::sync);
         this.timer = watch.newTimer();
         long now = watch.nanos();
         this.advice = new Advice(null, now, now, RecentCalls.NONE);
@@ -133,7 +133,7 @@ public final class Sharing implements AutoCloseable {
         if (!hadCall) {
             hadCall = true;
             if (!isTicking) {
-                step();
+                sync();
             }
         }
     }
@@ -153,7 +153,7 @@ public final class Sharing implements AutoCloseable {
             hadSuccess = true;
             if (hasRecovered) {
                 // The others wait for this news.
-                step();
+                sync();
             }
         }
         onCall();
@@ -180,7 +180,7 @@ public final class Sharing implements AutoCloseable {
                 turns = new TrialTurns(newest + 1, entries.peers(), watch.nanos());
             }
             state = next;
-            step();
+            sync();
         });
     }
 
@@ -188,7 +188,7 @@ public final class Sharing implements AutoCloseable {
     void joinOutage() {
         watch.lock().run(() -> {
             turns = new TrialTurns(0, watch.entriesOf(root).peers(), watch.nanos());
-            step();
+            sync();
         });
     }
 
@@ -217,7 +217,7 @@ public final class Sharing implements AutoCloseable {
 
     /** Returns the calls of other instances on which a failure of this one may rely; mostly none. */
     RecentCalls evidence() {
-        // The advice does not know of a success since the last step.
+        // The advice does not know of a success since the last sync.
         return hadSuccess ? RecentCalls.NONE : advice.evidence();
     }
 
@@ -226,11 +226,11 @@ public final class Sharing implements AutoCloseable {
     public void close() {
         watch.lock().run(() -> {
             isClosed = true;
-            step();
+            sync();
         });
     }
 
-    // ---------------------------------------------------------------- steps
+    // ---------------------------------------------------------------- syncs
 
     Key root() {
         return root;
@@ -242,7 +242,7 @@ public final class Sharing implements AutoCloseable {
     }
 
     /** Does what the calls, the entries and the time require. Idempotent. */
-    void step() {
+    void sync() {
         watch.lock().run(() -> {
             long now = watch.nanos();
             boolean isTick = isTicking && now - tickNanos >= 0;
@@ -262,7 +262,7 @@ public final class Sharing implements AutoCloseable {
         });
     }
 
-    /** Notes the calls since the last step. Returns whether there were any since the last tick. */
+    /** Notes the calls since the last sync. Returns whether there were any since the last tick. */
     private boolean takeCalls(long now, boolean isTick) {
         if (hadSuccess) {
             hadSuccess = false;
@@ -285,7 +285,7 @@ public final class Sharing implements AutoCloseable {
         if (isTick || !isTicking) {
             tickNanos = now + TICK_NANOS;
             isTicking = false;
-            // Clear the flag before reading hadCall. A concurrent onCall() then either sees false and steps itself, or
+            // Clear the flag before reading hadCall. A concurrent onCall() then either sees false and syncs itself, or
             // has already set hadCall.
             isTicking = needsTicks || hadCall;
         }
@@ -296,7 +296,7 @@ public final class Sharing implements AutoCloseable {
         timer.cancel();
         if (delay > 0 && !watch.context().isClosed()) {
             timer = watch.newTimer();
-            timer.set(Duration.ofNanos(delay), this::step);
+            timer.set(Duration.ofNanos(delay), this::sync);
         }
     }
 

@@ -5,14 +5,14 @@ import io.quorate.Incubating;
 /**
  * How far a backup, a restore or a move has come.
  *
- * @param done how much of the step is done, in the step's unit
- * @param total how much the step has to do; 0 if that is not known yet
+ * @param done how much of the phase is done, in the phase's unit
+ * @param total how much the phase has to do; 0 if that is not known yet
  */
 @Incubating
-public record Progress(Step step, long done, long total) {
+public record Progress(Phase phase, long done, long total) {
 
-    /** The steps. Each counts entries, unless it names another unit. */
-    public enum Step {
+    /** The phases. Each counts entries, unless it names another unit. */
+    public enum Phase {
         /** Reads the entries of a backend. */
         READING,
         /** Writes the file. */

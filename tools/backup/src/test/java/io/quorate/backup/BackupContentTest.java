@@ -83,7 +83,7 @@ final class BackupContentTest extends TwoSites {
         Stream.of("a1", "a2", "a3", "a4", "z1", "z2", "z3").forEach(name -> source.put("/shop/" + name, "old"));
         source.support = session -> exporting(() -> new PagedExport(session, 2));
 
-        BackupSummary summary = backUp(at(Progress.Step.READING, () -> {
+        BackupSummary summary = backUp(at(Progress.Phase.READING, () -> {
             Stream.of("a1", "a2", "z1", "z2").forEach(name -> source.delete("/shop/" + name));
             Stream.of("a0", "a2", "a3", "z0", "z2", "z3").forEach(name -> source.put("/shop/" + name, "changed"));
         }));
@@ -334,7 +334,7 @@ final class BackupContentTest extends TwoSites {
     void restoreAdaptsToTheWritesOfOtherPrograms() throws Exception {
         Stream.of("gone", "parent", "plain").forEach(name -> target.put("/shop/data/" + name, "former"));
 
-        restore(at(Progress.Step.DELETING, () -> {
+        restore(at(Progress.Phase.DELETING, () -> {
             target.delete("/shop/data/gone");
             target.put("/shop/data/parent/child", "foreign");
             target.put(KEY, "foreign");
@@ -358,7 +358,7 @@ final class BackupContentTest extends TwoSites {
         assertThat(target.data()).containsEntry(KEY, "former");
 
         Files.write(file(), checked);
-        assertThatThrownBy(() -> restore(at(Progress.Step.DELETING, () -> Files.write(file(), other))))
+        assertThatThrownBy(() -> restore(at(Progress.Phase.DELETING, () -> Files.write(file(), other))))
                 .hasMessageContaining("changed during the restore");
         assertThat(target.serves()).isFalse();
     }
@@ -379,32 +379,32 @@ final class BackupContentTest extends TwoSites {
     }
 
     @Test
-    void commandsReportTheirSteps() throws Exception {
+    void commandsReportTheirPhases() throws Exception {
         backUp();
         assertThat(progress)
-                .containsExactly(new Progress(Progress.Step.READING, 2, 0), new Progress(Progress.Step.SAVING, 0, 2));
+                .containsExactly(new Progress(Progress.Phase.READING, 2, 0), new Progress(Progress.Phase.SAVING, 0, 2));
         target.put(KEY, "former");
 
         RestoreResult result = restore();
 
         assertThat(progress)
                 .endsWith(
-                        new Progress(Progress.Step.DELETING, 0, 2),
-                        new Progress(Progress.Step.RESTORING, 0, 2),
-                        new Progress(Progress.Step.RESTORING, 2, 2));
+                        new Progress(Progress.Phase.DELETING, 0, 2),
+                        new Progress(Progress.Phase.RESTORING, 0, 2),
+                        new Progress(Progress.Phase.RESTORING, 2, 2));
         Path saved = result.replaced().orElseThrow();
         assertThat(notices)
                 .containsExactly(
                         "source: " + file() + ", a backup of /shop from " + NOW,
                         "the former entries of the target are saved in " + saved);
         assertThat(result.notes()).isEmpty();
-        assertThat(progress).noneMatch(report -> report.step() == Progress.Step.WAITING_FOR_OLD_SESSIONS);
+        assertThat(progress).noneMatch(report -> report.phase() == Progress.Phase.WAITING_FOR_OLD_SESSIONS);
         assertThat(result.toString()).contains("entries=2");
         assertThat(time.await(target.client("app", "/shop").admin().auditLogAsync())
                         .get(0)
                         .replaced())
                 .startsWith("the entries saved in ");
-        assertThat(target.entries("/shop/~generation")).as("no steps remain").hasSize(1);
+        assertThat(target.entries("/shop/~generation")).as("no sequence entries remain").hasSize(1);
     }
 
     @Test
@@ -416,8 +416,8 @@ final class BackupContentTest extends TwoSites {
 
         assertThat(progress)
                 .filteredOn(report -> report.done() == 1_000)
-                .extracting(Progress::step)
-                .containsExactly(Progress.Step.SAVING, Progress.Step.DELETING, Progress.Step.RESTORING);
+                .extracting(Progress::phase)
+                .containsExactly(Progress.Phase.SAVING, Progress.Phase.DELETING, Progress.Phase.RESTORING);
     }
 
     @Test

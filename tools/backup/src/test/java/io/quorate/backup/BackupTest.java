@@ -146,7 +146,7 @@ final class BackupTest extends RecipeContract {
         long begun = ticker.nanos();
         Set<Long> refusedAfter = new HashSet<>();
         Consumer<Progress> probe = progress -> {
-            if (progress.step() == Progress.Step.WAITING_FOR_OLD_SESSIONS && progress.done() > 55) {
+            if (progress.phase() == Progress.Phase.WAITING_FOR_OLD_SESSIONS && progress.done() > 55) {
                 assertThatThrownBy(() -> client("target"))
                         .matches(BackendUnavailableException.Reason.RESTORING::isReasonOf);
                 refusedAfter.add(progress.done());
@@ -363,7 +363,7 @@ final class BackupTest extends RecipeContract {
         fixture().hang(session(holder));
         Set<Boolean> refused = new HashSet<>();
         Consumer<Progress> probe = progress -> {
-            if (progress.step() == Progress.Step.WAITING_FOR_HOLDERS) {
+            if (progress.phase() == Progress.Phase.WAITING_FOR_HOLDERS) {
                 refused.add(catchThrowable(() -> client("target")) instanceof BackendUnavailableException);
             }
         };
@@ -460,7 +460,7 @@ final class BackupTest extends RecipeContract {
         Path file = backupOfOneKey();
         BackupOptions interrupted = at(NOW).clientsStopped(false)
                 .progress(progress -> {
-                    if (progress.step() == Progress.Step.WAITING_FOR_OLD_SESSIONS) {
+                    if (progress.phase() == Progress.Phase.WAITING_FOR_OLD_SESSIONS) {
                         Thread.currentThread().interrupt();
                     }
                 })

@@ -84,7 +84,7 @@ final class TransferChecksTest extends TwoSites {
 
     @Test
     void halfRestoredTargetCannotBeSaved() {
-        isKilled(() -> restore(at(Progress.Step.RESTORING, TwoSites::kill)));
+        isKilled(() -> restore(at(Progress.Phase.RESTORING, TwoSites::kill)));
 
         isRefused(() -> target.backups().backup(file(), options().build()), "is not complete");
     }
@@ -93,7 +93,7 @@ final class TransferChecksTest extends TwoSites {
     void backupIsRefusedIfARestoreBeginsMeanwhile() {
         isRefused(
                 () -> backUp(
-                        at(Progress.Step.READING, () -> source.setGeneration("/shop", Generation.State.RESTORING, 0))),
+                        at(Progress.Phase.READING, () -> source.setGeneration("/shop", Generation.State.RESTORING, 0))),
                 "began during the backup");
 
         assertThat(directory).isEmptyDirectory();
@@ -204,7 +204,7 @@ final class TransferChecksTest extends TwoSites {
         Key ticket = target.stubbornTicket("/shop/locks/orders");
 
         isRefused(
-                () -> restore(at(Progress.Step.WAITING_FOR_HOLDERS, () -> {
+                () -> restore(at(Progress.Phase.WAITING_FOR_HOLDERS, () -> {
                             target.put(KEY, "late");
                             target.delete(ticket.toString());
                         })

@@ -53,7 +53,7 @@ final class TransferTokensTest extends TwoSites {
 
         // These tokens are from after the trial backup, and leave no entry.
         RestoreResult result =
-                move(at(Progress.Step.SAVING, () -> IntStream.range(0, 8).forEach(i -> last.set(source.token(used)))));
+                move(at(Progress.Phase.SAVING, () -> IntStream.range(0, 8).forEach(i -> last.set(source.token(used)))));
 
         assertThat(result.revision()).isBetween(last.get(), last.get() + 100);
         assertThat(target.token(used)).isGreaterThan(result.revision());
@@ -190,8 +190,8 @@ final class TransferTokensTest extends TwoSites {
         source.setGeneration("/shop", Generation.State.ACTIVE, FAR);
         target.setGeneration("/shop", Generation.State.ACTIVE, 1_000);
         List<Generation> before = List.of(source.generation(), target.generation());
-        isKilled(() -> move(at(Progress.Step.RESTORING, TwoSites::kill)));
-        isKilled(() -> move(at(Progress.Step.RESTORING, TwoSites::kill)));
+        isKilled(() -> move(at(Progress.Phase.RESTORING, TwoSites::kill)));
+        isKilled(() -> move(at(Progress.Phase.RESTORING, TwoSites::kill)));
 
         assertThat(cancelMove()).isTrue();
 
@@ -232,7 +232,7 @@ final class TransferTokensTest extends TwoSites {
         time.advance(Duration.ofSeconds(10));
 
         isRefused(
-                () -> move(at(Progress.Step.WAITING_FOR_HOLDERS, () -> source.delete(first.toString()))
+                () -> move(at(Progress.Phase.WAITING_FOR_HOLDERS, () -> source.delete(first.toString()))
                         .longestSessionTimeout(Duration.ofSeconds(1))),
                 "/locks/b",
                 "after 2 s");
@@ -251,14 +251,14 @@ final class TransferTokensTest extends TwoSites {
         isRefused(() -> restore(options().longestSessionTimeout(Duration.ofSeconds(1))), "still has the ticket");
 
         assertThat(progress)
-                .filteredOn(report -> report.step() == Progress.Step.WAITING_FOR_HOLDERS)
+                .filteredOn(report -> report.phase() == Progress.Phase.WAITING_FOR_HOLDERS)
                 .hasSizeBetween(1, 21);
     }
 
     @Test
     void moveWaitsForAHolderFromAfterItsTrialBackup() {
         isRefused(
-                () -> move(at(Progress.Step.SAVING, () -> source.stubbornTicket("/shop/locks/a"))
+                () -> move(at(Progress.Phase.SAVING, () -> source.stubbornTicket("/shop/locks/a"))
                         .longestSessionTimeout(Duration.ZERO)),
                 "still has the ticket");
     }

@@ -83,8 +83,8 @@ abstract class TwoSites {
         });
     }
 
-    final BackupOptions.Builder at(Progress.Step step, ThrowingCallable action) {
-        return when(report -> report.step() == step, action);
+    final BackupOptions.Builder at(Progress.Phase phase, ThrowingCallable action) {
+        return when(report -> report.phase() == phase, action);
     }
 
     /** Returns options that run an action when the target is closed, and still has its entries. */

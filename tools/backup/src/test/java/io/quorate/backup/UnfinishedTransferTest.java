@@ -158,7 +158,7 @@ final class UnfinishedTransferTest extends TwoSites {
         third.failCommits(commit -> true, new InternalError("killed"));
 
         isRefused(
-                () -> move(at(Progress.Step.RESTORING, () -> {
+                () -> move(at(Progress.Phase.RESTORING, () -> {
                     assertThat(source.backups().cancelMove()).isTrue();
                     source.put(KEY, "acknowledged");
                     isKilled(() -> source.backups()
@@ -175,7 +175,7 @@ final class UnfinishedTransferTest extends TwoSites {
     void cancelledRestoreWritesNothing() {
         isRefused(
                 () -> restore(at(
-                        Progress.Step.RESTORING,
+                        Progress.Phase.RESTORING,
                         () -> assertThat(target.backups().cancelRestore()).isTrue())),
                 "has cancelled this one");
         assertThat(target.data()).isEmpty();
@@ -190,8 +190,8 @@ final class UnfinishedTransferTest extends TwoSites {
     void restoreThatWasTakenOverWritesNothing() {
         isRefused(
                 () -> restore(at(
-                        Progress.Step.RESTORING,
-                        () -> isKilled(() -> restore(at(Progress.Step.RESTORING, TwoSites::kill))))),
+                        Progress.Phase.RESTORING,
+                        () -> isKilled(() -> restore(at(Progress.Phase.RESTORING, TwoSites::kill))))),
                 "another restore or move has begun");
 
         assertReported(false, "let that one end first");
@@ -213,14 +213,14 @@ final class UnfinishedTransferTest extends TwoSites {
     void restoreStopsIfTheGenerationChangedAfterItsCheck() {
         isRefused(
                 () -> restore(
-                        at(Progress.Step.READING, () -> target.setGeneration("/shop", Generation.State.ACTIVE, FAR))),
+                        at(Progress.Phase.READING, () -> target.setGeneration("/shop", Generation.State.ACTIVE, FAR))),
                 "another restore or move has begun");
 
         assertThat(target.generation().offset()).isEqualTo(FAR);
     }
 
     @Test
-    void restoreEndsDespiteTheStepsOfManyEarlierOnes() throws Exception {
+    void restoreEndsDespiteTheEntriesOfManyEarlierOnes() throws Exception {
         isKilled(() -> restore(afterClaim(TwoSites::kill)));
         IntStream.range(0, 130).forEach(i -> target.put("/shop/~generation/step-" + i, ""));
 
@@ -311,9 +311,9 @@ final class UnfinishedTransferTest extends TwoSites {
             case "confirmation" -> options().confirmation(loss -> failed());
             case "onDoubt" -> options().onDoubt((doubt, finding) -> failed());
             case "notices" -> options().notices(line -> fail());
-            case "progress" -> at(Progress.Step.RESTORING, TwoSites::fail);
+            case "progress" -> at(Progress.Phase.RESTORING, TwoSites::fail);
             default ->
-                at(Progress.Step.RESTORING, TwoSites::fail).onUnfinished(state -> {
+                at(Progress.Phase.RESTORING, TwoSites::fail).onUnfinished(state -> {
                     throw new IllegalStateException("must not hide the first failure");
                 });
         };
@@ -336,7 +336,7 @@ final class UnfinishedTransferTest extends TwoSites {
         assertThatThrownBy(() -> Backups.of(operator.admin())
                         .backup(
                                 file(),
-                                at(Progress.Step.READING, () -> time.await(operator.closeAsync()))
+                                at(Progress.Phase.READING, () -> time.await(operator.closeAsync()))
                                         .build()))
                 .isInstanceOf(SessionClosedException.class);
     }

@@ -195,7 +195,7 @@ final class LostDataPageTest {
     private static void killMove(String source, String target) throws InterruptedException {
         BackupOptions options = BackupOptions.builder()
                 .progress(progress -> {
-                    if (progress.step() == Progress.Step.RESTORING) {
+                    if (progress.phase() == Progress.Phase.RESTORING) {
                         throw new InternalError("ends the move without its rollback");
                     }
                 })

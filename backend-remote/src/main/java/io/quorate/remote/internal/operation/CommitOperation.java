@@ -144,14 +144,14 @@ public final class CommitOperation extends SlottedWrite {
     @Override
     void succeeded(CommitPlan plan, List<OpResult> results, long revision) {
         for (int i = 0; i < results.size(); i++) {
-            if (plan.step(i).purpose() == CommitPlan.Purpose.BUMP
+            if (plan.part(i).purpose() == CommitPlan.Purpose.BUMP
                     && results.get(i) instanceof OpResult.SetDataResult bumped) {
                 context.stripes()
-                        .stripeRead(plan.step(i).index(), bumped.getStat().getVersion());
+                        .stripeRead(plan.part(i).index(), bumped.getStat().getVersion());
             }
         }
         for (int i = 0; i < results.size(); i++) {
-            if (plan.step(i).purpose() == CommitPlan.Purpose.CHANGE) {
+            if (plan.part(i).purpose() == CommitPlan.Purpose.CHANGE) {
                 remember(plan.ops().get(i).getPath(), results.get(i), revision);
             }
         }
@@ -173,17 +173,17 @@ public final class CommitOperation extends SlottedWrite {
     }
 
     @Override
-    void refused(CommitPlan.Step step, Code code) {
-        switch (step.purpose()) {
+    void refused(CommitPlan.Part part, Code code) {
+        switch (part.purpose()) {
             // AHEAD: an earlier write on the same key has not taken effect, and is sent again. STRIPE: a key of the
             // stripe was created since the look-up. Neither fails the commit.
             case AHEAD -> send();
             case STRIPE -> {
-                context.stripes().forget(step.index());
+                context.stripes().forget(part.index());
                 send();
             }
-            case GUARD -> failNow(guardFailure(step.index(), code));
-            case PARENT, CHANGE -> changeRefused(step, code);
+            case GUARD -> failNow(guardFailure(part.index(), code));
+            case PARENT, CHANGE -> changeRefused(part, code);
             default -> layoutRefused(code);
         }
     }
@@ -205,15 +205,15 @@ public final class CommitOperation extends SlottedWrite {
                         code, "a guard on " + commit.guards().get(index).key());
     }
 
-    private void changeRefused(CommitPlan.Step step, Code code) {
-        Op op = commit.ops().get(step.index());
-        boolean parent = step.purpose() == CommitPlan.Purpose.PARENT;
+    private void changeRefused(CommitPlan.Part part, Code code) {
+        Op op = commit.ops().get(part.index());
+        boolean parent = part.purpose() == CommitPlan.Purpose.PARENT;
         if (op instanceof Op.Create && (code == Code.NONODE || (parent && code == Code.NODEEXISTS))) {
             parents.lookUp();
             send();
             return;
         }
-        failNow(changeFailure(step.index(), op, code));
+        failNow(changeFailure(part.index(), op, code));
     }
 
     private QuorateException changeFailure(int index, Op op, Code code) {

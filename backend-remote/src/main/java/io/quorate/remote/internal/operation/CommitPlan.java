@@ -49,14 +49,14 @@ final class CommitPlan {
      * @param purpose the purpose
      * @param index the position of the guard, change or removal, or the number of the stripe
      */
-    record Step(Purpose purpose, int index) {}
+    record Part(Purpose purpose, int index) {}
 
     /** The most characters that a server appends to the name of a sequential node. */
     private static final int SEQUENCE_LENGTH = 11;
 
     private final AccessLists acl;
     private final List<Op> ops = new ArrayList<>();
-    private final List<Step> steps = new ArrayList<>();
+    private final List<Part> parts = new ArrayList<>();
     private final TreeSet<Integer> bumps = new TreeSet<>();
     private long bytes;
     private long ownedBytes;
@@ -130,7 +130,7 @@ final class CommitPlan {
 
     private void add(Op op, Purpose purpose, int index, int dataBytes) {
         ops.add(op);
-        steps.add(new Step(purpose, index));
+        parts.add(new Part(purpose, index));
         bytes += Requests.size(op.getPath(), dataBytes);
     }
 
@@ -142,14 +142,14 @@ final class CommitPlan {
         return ops;
     }
 
-    Step step(int index) {
-        return steps.get(index);
+    Part part(int index) {
+        return parts.get(index);
     }
 
     /** Returns the position of the operation whose result contains the zxid. */
     int slotIndex() {
         int index = 0;
-        while (index + 1 < steps.size() && steps.get(index + 1).purpose() == Purpose.SLOT) {
+        while (index + 1 < parts.size() && parts.get(index + 1).purpose() == Purpose.SLOT) {
             index++;
         }
         return index;

@@ -168,10 +168,10 @@ public final class EnqueueOperation extends SlottedWrite {
     void succeeded(CommitPlan plan, List<OpResult> results, long newRevision) {
         revision = newRevision;
         for (int i = 0; i < results.size(); i++) {
-            if (plan.step(i).purpose() == CommitPlan.Purpose.CHANGE
+            if (plan.part(i).purpose() == CommitPlan.Purpose.CHANGE
                     && results.get(i) instanceof OpResult.CreateResult created) {
                 String name = created.getPath().substring(created.getPath().lastIndexOf('/') + 1);
-                queues.get(plan.step(i).index()).own = TicketName.parse(name).orElseThrow();
+                queues.get(plan.part(i).index()).own = TicketName.parse(name).orElseThrow();
             }
         }
         if (!listsAhead) {
@@ -321,11 +321,11 @@ public final class EnqueueOperation extends SlottedWrite {
     }
 
     @Override
-    void refused(CommitPlan.Step step, Code code) {
-        Key queue = queues.get(step.purpose() == CommitPlan.Purpose.CHANGE ? step.index() : 0).key;
-        if (step.purpose() == CommitPlan.Purpose.AHEAD) {
+    void refused(CommitPlan.Part part, Code code) {
+        Key queue = queues.get(part.purpose() == CommitPlan.Purpose.CHANGE ? part.index() : 0).key;
+        if (part.purpose() == CommitPlan.Purpose.AHEAD) {
             send();
-        } else if (step.purpose() == CommitPlan.Purpose.CHANGE && code == Code.NONODE) {
+        } else if (part.purpose() == CommitPlan.Purpose.CHANGE && code == Code.NONODE) {
             if (parentFailure != null) {
                 failNow(parentFailure);
                 return;
@@ -333,7 +333,7 @@ public final class EnqueueOperation extends SlottedWrite {
             createContainers();
             send();
         } else if (code == Code.NOCHILDRENFOREPHEMERALS) {
-            failNow(CommitFailedException.parentIsOwned(step.index(), queue));
+            failNow(CommitFailedException.parentIsOwned(part.index(), queue));
         } else if (code == Code.NODEEXISTS) {
             failNow(new BackendUnavailableException("the name of a new ticket was taken; try again", null));
         } else {

@@ -86,7 +86,7 @@ abstract class SlottedWrite extends PendingOperation {
     abstract void foundHappened(long revision);
 
     /** Receives the refusal of one operation. The transaction has not taken effect. */
-    abstract void refused(CommitPlan.Step step, Code code);
+    abstract void refused(CommitPlan.Part part, Code code);
 
     /** Completes the operation with a failure. */
     abstract void fail(QuorateException failure);
@@ -202,15 +202,15 @@ abstract class SlottedWrite extends PendingOperation {
         }
         if (failure >= 0) {
             decisive = false;
-            CommitPlan.Step step = plan.step(failure);
-            if (step.purpose() == CommitPlan.Purpose.SLOT) {
+            CommitPlan.Part part = plan.part(failure);
+            if (part.purpose() == CommitPlan.Purpose.SLOT) {
                 slotRefused(Replies.code(results.get(failure)));
-            } else if (step.purpose() == CommitPlan.Purpose.REMOVAL) {
+            } else if (part.purpose() == CommitPlan.Purpose.REMOVAL) {
                 uncertain = false;
                 send();
             } else {
                 uncertain = false;
-                refused(step, Replies.code(results.get(failure)));
+                refused(part, Replies.code(results.get(failure)));
             }
             return;
         }
@@ -225,7 +225,7 @@ abstract class SlottedWrite extends PendingOperation {
     /** Fails a transaction that the servers cannot receive, unless an earlier attempt has taken effect. */
     private void tooLarge(CommitPlan plan) {
         decisive = false;
-        if (plan.step(plan.ops().size() - 1).purpose() == CommitPlan.Purpose.REMOVAL) {
+        if (plan.part(plan.ops().size() - 1).purpose() == CommitPlan.Purpose.REMOVAL) {
             // It may fit without the removals.
             send();
             return;

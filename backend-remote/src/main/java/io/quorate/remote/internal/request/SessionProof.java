@@ -52,7 +52,7 @@ public final class SessionProof {
     private final long pingNanos;
 
     /** The shortest time between two renewals, and between two entries of {@link #noted}, which bounds its size. */
-    private final long stepNanos;
+    private final long intervalNanos;
 
     private final Deque<Noted> noted = new ArrayDeque<>();
     private final Deque<Reported> reported = new ArrayDeque<>();
@@ -76,7 +76,7 @@ public final class SessionProof {
         this.timeoutNanos = timeout.toNanos();
         this.marginNanos = Proofs.marginNanos(timeout);
         this.pingNanos = timeoutNanos / 10 * 3;
-        this.stepNanos = timeoutNanos / 60;
+        this.intervalNanos = timeoutNanos / 60;
         this.touchedAt = connectingAt;
         this.lastSent = connectingAt;
         this.until = connectingAt;
@@ -94,7 +94,7 @@ public final class SessionProof {
 
     /** Returns when the next renewal is due: an interval after a write that gave a full proof, and otherwise sooner. */
     long renewalDue() {
-        return later(until + marginNanos - timeoutNanos / 3, lastSent + stepNanos);
+        return later(until + marginNanos - timeoutNanos / 3, lastSent + intervalNanos);
     }
 
     /** Records that all further confirmed writes use a connection that began after the last confirmed write. */
@@ -120,7 +120,7 @@ public final class SessionProof {
         while (!noted.isEmpty() && sentAwake - noted.getFirst().repliedAwake() >= pingNanos) {
             reported.add(new Reported(noted.removeFirst().sentAt(), now));
         }
-        if (noted.isEmpty() || sentAt - noted.getLast().sentAt() >= stepNanos) {
+        if (noted.isEmpty() || sentAt - noted.getLast().sentAt() >= intervalNanos) {
             noted.add(new Noted(sentAt, earliestAwake));
         }
         lastSent = later(lastSent, sentAt);

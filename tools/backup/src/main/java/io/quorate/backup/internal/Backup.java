@@ -143,7 +143,7 @@ final class Backup {
                 write(current.get(), survey, writer);
             }
             if (i % REPORT_INTERVAL == 0) {
-                options.progress().accept(new Progress(Progress.Step.SAVING, i, spool.count()));
+                options.progress().accept(new Progress(Progress.Phase.SAVING, i, spool.count()));
             }
         }
         return omitted;

@@ -26,7 +26,7 @@ import java.util.TreeSet;
  * <p>The namespace's {@link Generation} is one entry, which says whether it is closed. The {@link Marker} is a snapshot
  * of that entry and its children, which record progress: {@code BEFORE} keeps the value for a cancellation, and
  * {@code WRITTEN} exists once entries may have changed. The {@link CommitChain}, which writes the entries, adds a
- * <i>run</i> child that guards all its commits, and a <i>step</i> child that orders them.
+ * <i>run</i> child that guards all its commits, and a sequence child that orders them.
  */
 final class Claim {
 
@@ -87,10 +87,11 @@ final class Claim {
                 generation.state(), generation.offset() + more, generation.start() + more, generation.source(), "");
     }
 
-    /** Records a step as a child of the {@link Marker}, unless an earlier claim has. */
-    void reach(Key step, String value) throws InterruptedException {
+    /** Records a checkpoint as a child of the {@link Marker}, unless an earlier claim has. */
+    void reach(Key checkpoint, String value) throws InterruptedException {
         Commit.Builder commit = changeTo(generation.format());
-        revision = target.change((found.has(step) ? commit : commit.create(step, Bytes.utf8(value))).build());
+        revision =
+                target.change((found.has(checkpoint) ? commit : commit.create(checkpoint, Bytes.utf8(value))).build());
     }
 
     /** Deletes all entries except the audit logs, and returns the keys of those. */
@@ -105,7 +106,7 @@ final class Claim {
         long done = 0;
         for (Key key : keys.descendingSet()) {
             if (done++ % Restore.REPORT_INTERVAL == 0) {
-                options.progress().accept(new Progress(Progress.Step.DELETING, done - 1, keys.size()));
+                options.progress().accept(new Progress(Progress.Phase.DELETING, done - 1, keys.size()));
             }
             chain.delete(key);
         }
@@ -155,11 +156,11 @@ final class Claim {
     /** Stores the final value of the generation, and deletes its children. */
     private void end(Bytes value, AuditedAction action) throws InterruptedException {
         Commit.Builder commit = changeTo(value);
-        // Each interrupted restore has left one step child, so they may not all fit. A later restore removes the rest.
-        // The commit needs room for the update and the audit record.
+        // Each interrupted restore has left one sequence child, so they may not all fit. A later restore removes the
+        // rest. The commit needs room for the update and the audit record.
         target.marker()
                 .children()
-                .sorted(Comparator.comparing(CommitChain::isStep))
+                .sorted(Comparator.comparing(CommitChain::isSequenceKey))
                 .limit(target.session.capabilities().maxCommitSize() - 2L)
                 .forEach(commit::delete);
         target.change(commit.build(), action);

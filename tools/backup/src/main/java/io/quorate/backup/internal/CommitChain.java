@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies many operations in order, with several commits in flight.
  *
- * <p>Each commit deletes the step entry that the commit before it has created, and creates the next one. So a commit
- * cannot overtake one that failed. Each commit also requires the entry of its run, which a later restore deletes to
- * stop this one. All these entries are children of the generation's entry.
+ * <p>Each commit deletes the sequence entry that the commit before it has created, and creates the next one. So a
+ * commit cannot overtake one that failed. Each commit also requires the entry of its run, which a later restore deletes
+ * to stop this one. All these entries are children of the generation's entry.
  *
  * <p>Other programs may write to the namespace meanwhile, such as a ZooKeeper client that connects and creates its
  * parents. The chain therefore adapts an operation that finds another state than expected.
@@ -38,7 +38,7 @@ final class CommitChain {
     private static final int MAX_BYTES = 200 << 10;
     private static final long BYTES_PER_OPERATION = 100;
 
-    /** The guard, and the two operations on steps. */
+    /** The guard, and the two operations on sequence entries. */
     private static final int OWN_PARTS = 3;
 
     private static final int OWN_OPERATIONS = 2;
@@ -47,7 +47,7 @@ final class CommitChain {
 
     /** Operations that one commit applies. */
     private static final class Batch {
-        final long step;
+        final long sequence;
         final List<Op> ops = new ArrayList<>();
 
         /** The keys that the commit may change, including the parents that it may have to create. */
@@ -56,8 +56,8 @@ final class CommitChain {
         CompletableFuture<CommitResult> result = new CompletableFuture<>();
         long bytes;
 
-        Batch(long step) {
-            this.step = step;
+        Batch(long sequence) {
+            this.sequence = sequence;
         }
     }
 
@@ -82,7 +82,7 @@ final class CommitChain {
 
     /** Adds the creation of the chain's own entries to a commit. */
     Commit.Builder begin(Commit.Builder commit) {
-        return commit.create(runKey(), null).create(stepKey(0), null);
+        return commit.create(runKey(), null).create(sequenceKey(0), null);
     }
 
     /** Returns whether a child of the generation's entry is that of a run. */
@@ -90,7 +90,7 @@ final class CommitChain {
         return key.name().startsWith("run-");
     }
 
-    static boolean isStep(Key key) {
+    static boolean isSequenceKey(Key key) {
         return key.name().startsWith("step-");
     }
 
@@ -98,8 +98,8 @@ final class CommitChain {
         return Generation.KEY.child("run-" + run);
     }
 
-    private Key stepKey(long step) {
-        return Generation.KEY.child("step-" + run + "-" + step);
+    private Key sequenceKey(long sequence) {
+        return Generation.KEY.child("step-" + run + "-" + sequence);
     }
 
     /**
@@ -164,22 +164,22 @@ final class CommitChain {
         }
         commit(open);
         inFlight.add(open);
-        open = new Batch(open.step + 1);
+        open = new Batch(open.sequence + 1);
         lastChildren.clear();
     }
 
     private void commit(Batch batch) {
         Commit.Builder commit = Commit.builder()
                 .guard(Guard.exists(runKey()))
-                .delete(stepKey(batch.step))
-                .create(stepKey(batch.step + 1), null);
+                .delete(sequenceKey(batch.sequence))
+                .create(sequenceKey(batch.sequence + 1), null);
         batch.ops.forEach(commit::op);
         batch.result = target.session.commit(commit.build());
     }
 
     /**
-     * Waits for the oldest commit. If it fails, all later ones fail too, because their step entries are missing. This
-     * method then waits for them, and sends all again.
+     * Waits for the oldest commit. If it fails, all later ones fail too, because their sequence entries are missing.
+     * This method then waits for them, and sends all again.
      */
     private void awaitOldest() throws InterruptedException {
         Batch oldest = inFlight.element();
@@ -203,7 +203,7 @@ final class CommitChain {
     }
 
     private static void adapt(Batch batch, CommitFailedException failure) {
-        // A failure of the guard or of a step entry gives a negative index: another run has taken over.
+        // A failure of the guard or of a sequence entry gives a negative index: another run has taken over.
         int index = failure.index() - OWN_OPERATIONS;
         if (index < 0) {
             throw OpenNamespace.takenOver();

@@ -272,7 +272,7 @@ final class OpenNamespace implements AutoCloseable {
                     throw new TransferRefusedException("a client still has the ticket " + ticket + " after "
                             + limit.toSeconds() + " s; stop that client, and run this again");
                 }
-                options.progress().accept(new Progress(Progress.Step.WAITING_FOR_HOLDERS, done, tickets.size()));
+                options.progress().accept(new Progress(Progress.Phase.WAITING_FOR_HOLDERS, done, tickets.size()));
                 pause(POLL_INTERVAL);
             }
         }

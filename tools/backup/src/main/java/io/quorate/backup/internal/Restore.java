@@ -235,7 +235,7 @@ final class Restore {
             if (!kept.contains(item.entry().key())) {
                 chain.create(item.entry());
             }
-            count(Progress.Step.RESTORING, expected.entries());
+            count(Progress.Phase.RESTORING, expected.entries());
         });
         chain.flush();
         // The second pass writes the portable values again, which the backup has made independent of the old backend,
@@ -258,7 +258,7 @@ final class Restore {
                 restrict(separate, restricted);
             }
         }
-        options.progress().accept(new Progress(Progress.Step.RESTORING, done, expected.entries()));
+        options.progress().accept(new Progress(Progress.Phase.RESTORING, done, expected.entries()));
         return done;
     }
 
@@ -274,9 +274,9 @@ final class Restore {
         }
     }
 
-    private void count(Progress.Step step, long total) {
+    private void count(Progress.Phase phase, long total) {
         if (done++ % REPORT_INTERVAL == 0) {
-            options.progress().accept(new Progress(step, done - 1, total));
+            options.progress().accept(new Progress(phase, done - 1, total));
         }
     }
 

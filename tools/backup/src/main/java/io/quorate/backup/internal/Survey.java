@@ -73,7 +73,7 @@ final class Survey {
             }
             survey.omitted += page.omitted();
             survey.count += page.items().size();
-            options.progress().accept(new Progress(Progress.Step.READING, survey.count, 0));
+            options.progress().accept(new Progress(Progress.Phase.READING, survey.count, 0));
         });
         return survey;
     }

@@ -297,7 +297,7 @@ public final class Transfers {
                 left = time.minusNanos(target.nanos() - begun)) {
             options.progress()
                     .accept(new Progress(
-                            Progress.Step.WAITING_FOR_OLD_SESSIONS,
+                            Progress.Phase.WAITING_FOR_OLD_SESSIONS,
                             time.minus(left).toSeconds(),
                             time.toSeconds()));
             target.pause(Collections.min(List.of(left, REPORT_INTERVAL)));

@@ -30,7 +30,7 @@ public final class Dialog {
 
     private final BufferedReader answers =
             new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
-    private Progress.@Nullable Step lastStep;
+    private Progress.@Nullable Phase lastPhase;
     private long lastReport;
 
     /** Names a loss, and returns whether the operator accepts it. */
@@ -72,18 +72,18 @@ public final class Dialog {
         }
     }
 
-    /** Prints a line for each new step, and one every two seconds. */
+    /** Prints a line for each new phase, and one every two seconds. */
     public void report(Progress progress) {
         long now = System.nanoTime();
         boolean isComplete = progress.total() > 0 && progress.done() == progress.total();
-        if (progress.step() == lastStep && !isComplete && now - lastReport < REPORT_INTERVAL_NANOS) {
+        if (progress.phase() == lastPhase && !isComplete && now - lastReport < REPORT_INTERVAL_NANOS) {
             return;
         }
-        lastStep = progress.step();
+        lastPhase = progress.phase();
         lastReport = now;
         String count = progress.done() + (progress.total() == 0 ? "" : " of " + progress.total());
         say(
-                switch (progress.step()) {
+                switch (progress.phase()) {
                     case READING -> "reading entries: " + count;
                     case SAVING -> "saving entries: " + count;
                     case WAITING_FOR_HOLDERS -> "waiting for clients to release their leases: " + count;

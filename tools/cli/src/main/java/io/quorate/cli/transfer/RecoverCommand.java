@@ -132,7 +132,7 @@ public final class RecoverCommand extends Subcommand implements Callable<Integer
         long seconds =
                 clientsStopped ? 0 : longestSessionTimeout.plusMillis(999).toSeconds();
         for (long done = 0; done < seconds; done++) {
-            dialog.report(new Progress(Progress.Step.WAITING_FOR_OLD_SESSIONS, done, seconds));
+            dialog.report(new Progress(Progress.Phase.WAITING_FOR_OLD_SESSIONS, done, seconds));
             TimeUnit.SECONDS.sleep(1);
         }
     }
