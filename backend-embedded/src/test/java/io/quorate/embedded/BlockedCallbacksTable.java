@@ -282,7 +282,7 @@ final class BlockedCallbacksTable {
                 .configPublisher(user.name)
                 .rollOutAsync(
                         ConfigUpdate.create().set("limit", "2"),
-                        Rollout.inSteps("1").bake(LONG).onProgress(progress));
+                        Rollout.inStages("1").bake(LONG).onProgress(progress));
     }
 
     private static CircuitBreaker breaker(BlockingUser user) {

@@ -121,17 +121,17 @@ public interface ConfigPublisher {
     CompletableFuture<Publication> rollOutAsync(ConfigUpdate update, Rollout plan);
 
     /**
-     * Publishes an update in steps, and withdraws it if an instance becomes unhealthy.
+     * Publishes an update in stages, and withdraws it if an instance becomes unhealthy.
      *
-     * <p>All instances check the update. Each step then gives it to further instances as a canary, and watches them for
-     * the {@linkplain Rollout#bake bake time}. After the last step it is published. An instance is unhealthy if its
-     * {@linkplain ConfigWatcher.Builder#healthCheck health check} fails, if it refuses the revision or does not apply
-     * it in time, if one of its listeners throws, or if its session ends.
+     * <p>All instances check the update. Each stage then gives it to further instances as a canary, and watches them
+     * for the {@linkplain Rollout#bake bake time}. After the last stage it is published. An instance is unhealthy if
+     * its {@linkplain ConfigWatcher.Builder#healthCheck health check} fails, if it refuses the revision or does not
+     * apply it in time, if one of its listeners throws, or if its session ends.
      *
-     * <p>The steps count and choose only instances that use the change, and the first step has one for each changed
+     * <p>The stages count and choose only instances that use the change, and the first stage has one for each changed
      * key. An instance that stops in an orderly way is replaced, and the bake time begins again. The rollout is
-     * withdrawn if no replacement is left, or if too many instances stop in one step: more than two, or more than a
-     * quarter of a larger step. If fewer than four instances use the change, only one may stop.
+     * withdrawn if no replacement is left, or if too many instances stop in one stage: more than two, or more than a
+     * quarter of a larger stage. If fewer than four instances use the change, only one may stop.
      *
      * <p>The rollout is also withdrawn if the updated instances {@linkplain ConfigWatcher.Builder#requestCounts count}
      * significantly more errors than the others, and than they did before. With too few requests it is published, and
@@ -139,7 +139,7 @@ public interface ConfigPublisher {
      *
      * <p>The canary lasts only as long as this call and this client's session. If this process dies, the instances
      * return to the published revision within the session timeout. The operation timeout does not limit this call.
-     * Before the first step, it fails as {@link #publish} does.
+     * Before the first stage, it fails as {@link #publish} does.
      *
      * @throws IllegalArgumentException if the update is forced, or a canary
      * @throws ConfigRefusedException also if only a restart would apply one of the changed keys, or if no instance uses
@@ -254,7 +254,7 @@ public interface ConfigPublisher {
     /**
      * The comparison of error rates in a rollout that was published.
      *
-     * @param isSufficient whether a step had enough requests to show a rise. If not, only the health of the instances
+     * @param isSufficient whether a stage had enough requests to show a rise. If not, only the health of the instances
      *     speaks for the revision
      * @param summary the counts in words for people, whose wording may change
      */
@@ -290,7 +290,7 @@ public interface ConfigPublisher {
      *
      * @param revision its number, which {@link ConfigUpdate#promote} and {@link ConfigPublisher#diff} accept
      * @param instances the sessions of these instances. They may have ended
-     * @param isRollout whether it is a step of a {@linkplain ConfigPublisher#rollOut rollout}
+     * @param isRollout whether it is a stage of a {@linkplain ConfigPublisher#rollOut rollout}
      * @param author the author, as the publisher named it
      * @param comment the reason, as the publisher gave it
      */

@@ -76,7 +76,7 @@ public final class ConfigUpdate {
             Optional<Duration> checkTimeout,
             Set<String> laterKeys,
             List<String> canaryNames,
-            Optional<Rollout.Step> canarySize,
+            Optional<Rollout.Stage> canarySize,
             OptionalInt historyLimit) {
         @Override
         public String toString() {
@@ -98,7 +98,7 @@ public final class ConfigUpdate {
         Optional<Duration> checkTimeout = Optional.empty();
         Set<String> laterKeys = new TreeSet<>();
         List<String> canaryNames = List.of();
-        Optional<Rollout.Step> canarySize = Optional.empty();
+        Optional<Rollout.Stage> canarySize = Optional.empty();
         OptionalInt historyLimit = OptionalInt.empty();
 
         Parts copy() {
@@ -298,7 +298,7 @@ public final class ConfigUpdate {
     public ConfigUpdate asCanaryForPercent(int percent) {
         return with(next -> {
             next.canaryNames = List.of();
-            next.canarySize = Optional.of(new Rollout.Step(percent, true));
+            next.canarySize = Optional.of(new Rollout.Stage(percent, true));
         });
     }
 

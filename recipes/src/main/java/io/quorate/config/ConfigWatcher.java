@@ -198,7 +198,7 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
         /**
          * Sets the counts from which a {@linkplain ConfigPublisher#rollOut rollout} learns the error rate of this
          * instance. The watcher reads them once a second. It writes them to the backend only during a rollout: every 5
-         * seconds, and when a step begins or ends.
+         * seconds, and when a stage begins or ends.
          */
         @Incubating
         public Builder<T> requestCounts(RequestCounts counts) {

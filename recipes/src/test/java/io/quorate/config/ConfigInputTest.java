@@ -28,8 +28,8 @@ final class ConfigInputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "0", "101%", "1,", "1;2", "-1", "one", "1.5%"})
-    void malformedStepsOfARolloutAreRefused(String steps) {
-        assertThatIllegalArgumentException().isThrownBy(() -> Rollout.inSteps(steps));
+    void malformedStagesOfARolloutAreRefused(String stages) {
+        assertThatIllegalArgumentException().isThrownBy(() -> Rollout.inStages(stages));
     }
 
     @Test

@@ -71,7 +71,7 @@ sealed interface CanaryTarget {
      * parts of the change, such as different keys. Each part gets at least one of its users, or the percentage of them.
      * The canary keeps the instances that it has.
      */
-    record Share(Rollout.Step size) implements CanaryTarget {
+    record Share(Rollout.Stage size) implements CanaryTarget {
 
         @Override
         public List<SessionId> choose(List<Instance> running, Witnesses witnesses, List<SessionId> before) {

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a revision has raised the error rate in one step of a rollout.
+ * Decides whether a revision has raised the error rate in one stage of a rollout.
  *
  * <p>The updated instances must be worse than two controls. The other instances rule out an outage that hits all. Their
  * own past rules out instances that were worse already. Both tests must reject, so neither needs a stricter level (R.
- * Berger, "Multiparameter Hypothesis Testing and Acceptance Sampling", 1982). If one control is missing, as in a step
+ * Berger, "Multiparameter Hypothesis Testing and Acceptance Sampling", 1982). If one control is missing, as in a stage
  * of 100 %, the other decides alone.
  *
  * @param updated the requests that instances have served with the revision

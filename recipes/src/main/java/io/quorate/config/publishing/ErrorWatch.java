@@ -22,14 +22,14 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Collects the request counts of the instances while a step of a rollout bakes, and compares their error rates. A step
- * gives the new revision to further instances, and <i>bakes</i> while it watches them for a fixed time.
+ * Collects the request counts of the instances while a stage of a rollout bakes, and compares their error rates. A
+ * stage gives the new revision to further instances, and <i>bakes</i> while it watches them for a fixed time.
  *
  * <p>The publisher begins each round by writing a question into an entry that all instances watch. Each one answers in
  * its status with its totals; the difference between two answers is one interval. So all counts cover the same
  * intervals. With timers of their own, the instance that reports first would seem to be the only victim of an outage.
  * An interval counts for an instance only if it ran the same revision at both ends, so instances may join or leave a
- * step.
+ * stage.
  *
  * <p>Confined to the serial executor of the rollout.
  */
@@ -52,15 +52,15 @@ final class ErrorWatch {
     private final Timer timer;
     private final Supplier<Collection<InstanceEntry>> group;
 
-    /** Divides the false alarms among all rounds of all steps, which is the Bonferroni correction. */
+    /** Divides the false alarms among all rounds of all stages, which is the Bonferroni correction. */
     private final double level;
 
-    /** The requests of this step under the new revision. {@code others} has those under any other revision. */
+    /** The requests of this stage under the new revision. {@code others} has those under any other revision. */
     private final Map<SessionId, Share> updated = new HashMap<>();
 
     private final Map<SessionId, Share> others = new HashMap<>();
 
-    /** The instances that were counted as updated in an earlier step. */
+    /** The instances that were counted as updated in an earlier stage. */
     private final Set<SessionId> updatedEarlier = new HashSet<>();
 
     private long revision;
@@ -72,7 +72,7 @@ final class ErrorWatch {
     private Map<SessionId, RequestReport> lastAnswers = Map.of();
     private boolean wasAsked;
     private Optional<String> problem = Optional.empty();
-    private Evidence best = new Evidence(false, "no evidence about errors: no step has ended");
+    private Evidence best = new Evidence(false, "no evidence about errors: no stage has ended");
 
     /**
      * Creates a watch that is idle.
@@ -84,11 +84,11 @@ final class ErrorWatch {
         this.entry = entry;
         this.timer = new Timer(session, executor);
         this.group = group;
-        this.level = FALSE_ALARMS / plan.steps().size() / (plan.bakeTime().dividedBy(INTERVAL) + 1);
+        this.level = FALSE_ALARMS / plan.stages().size() / (plan.bakeTime().dividedBy(INTERVAL) + 1);
     }
 
-    /** Begins to count for a step whose instances run the revision. */
-    void beginStep(long canary) {
+    /** Begins to count for a stage whose instances run the revision. */
+    void beginStage(long canary) {
         revision = canary;
         question = "";
         lastAnswers = Map.of();
@@ -99,7 +99,7 @@ final class ErrorWatch {
         askRepeatedly();
     }
 
-    /** Begins the last round of a step. */
+    /** Begins the last round of a stage. */
     void askLastTime() {
         timer.cancel();
         ask();
@@ -121,8 +121,8 @@ final class ErrorWatch {
         return question.isEmpty();
     }
 
-    /** Ends a step without the answers that are still missing, and returns what it shows unless it has a problem. */
-    Evidence endStep() {
+    /** Ends a stage without the answers that are still missing, and returns what it shows unless it has a problem. */
+    Evidence endStage() {
         endRound();
         Evidence evidence = wasAsked ? comparison().evidence() : NOT_COUNTED;
         if (evidence.isSufficient() || !best.isSufficient()) {
@@ -131,7 +131,7 @@ final class ErrorWatch {
         return evidence;
     }
 
-    /** Returns the evidence of the last step that had enough requests, or else of the last step. */
+    /** Returns the evidence of the last stage that had enough requests, or else of the last stage. */
     Evidence evidence() {
         return best;
     }
@@ -190,9 +190,9 @@ final class ErrorWatch {
     }
 
     private ErrorComparison comparison() {
-        // An instance that was updated in an earlier step has its baseline from before that step, so an outage since
+        // An instance that was updated in an earlier stage has its baseline from before that stage, so an outage since
         // then looks like a rise. The instances on the old revision would show such an outage too. If there are none,
-        // count only the instances that this step has updated.
+        // count only the instances that this stage has updated.
         Map<SessionId, Share> latest = new HashMap<>(updated);
         latest.keySet().removeAll(updatedEarlier);
         Share ours = Share.sum(others.isEmpty() && !latest.isEmpty() ? latest : updated);
@@ -200,7 +200,7 @@ final class ErrorWatch {
         return new ErrorComparison(ours.served(), ours.before(), theirs.served(), theirs.before());
     }
 
-    /** The requests of some instances in this step, and before the change. */
+    /** The requests of some instances in this stage, and before the change. */
     private record Share(Tally served, Tally before) {
 
         static Share sum(Map<SessionId, Share> shares) {

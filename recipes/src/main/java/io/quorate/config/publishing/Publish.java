@@ -42,7 +42,7 @@ import org.slf4j.Logger;
 /**
  * Publishes one update: reads the configuration, computes the new one, lets the instances check it, and commits it on
  * the condition that the {@link Head}, which names the revisions in use, has not changed. Otherwise it starts again,
- * unless the call has ended. Its stages run one after the other, on the threads that complete its requests.
+ * unless the call has ended. Its parts run one after the other, on the threads that complete its requests.
  *
  * <p>A <i>canary</i> is a revision that only chosen instances run. A <i>rollout</i> is a series of publishes that give
  * one canary to more and more instances. The <i>witnesses</i> of a change are the instances that use a changed key; a
@@ -298,7 +298,7 @@ final class Publish {
             if (request.continuesRollout()) {
                 if (!head.rollout().equals(request.rollout())) {
                     // The operator has given the canary to other instances, and so has taken it over.
-                    throw new StepFailure(Head.ENDED_BY_OPERATOR);
+                    throw new StageFailure(Head.ENDED_BY_OPERATOR);
                 }
                 List<Instance> known =
                         instances.stream().map(InstanceEntry::instance).toList();
@@ -308,7 +308,7 @@ final class Publish {
                 if (request.canary().isPresent()
                         && !isRefused
                         && witnessesOf(answers).all().isEmpty()) {
-                    throw new StepFailure("no instance is left that uses the change");
+                    throw new StageFailure("no instance is left that uses the change");
                 }
             }
         }

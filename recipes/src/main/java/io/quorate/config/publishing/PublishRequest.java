@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An update that is about to be published, by itself or as a step of a rollout.
+ * An update that is about to be published, by itself or as a stage of a rollout.
  *
  * @param canary chooses the instances that get the revision; empty for all
  * @param rollout the name of the entry that the rollout's session owns; empty outside a rollout
- * @param continuesRollout whether this is a step of a rollout after the first one
+ * @param continuesRollout whether this is a stage of a rollout after the first one
  */
 record PublishRequest(ConfigUpdate update, Optional<CanaryTarget> canary, String rollout, boolean continuesRollout) {
 

@@ -55,11 +55,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs one rollout on one session. The new revision is a canary: only chosen instances run it. Each step is an ordinary
- * publish that gives it to further instances. The step then bakes, which is to wait while they stay healthy.
+ * Runs one rollout on one session. The new revision is a canary: only chosen instances run it. Each stage is an
+ * ordinary publish that gives it to further instances. The stage then bakes, which is to wait while they stay healthy.
  *
- * <p>The canary counts only while an entry of this session exists, the marker. So a failed step, a cancelled call and
- * the death of the publisher all withdraw it in the same way: that entry disappears. A failed step first writes its
+ * <p>The canary counts only while an entry of this session exists, the marker. So a failed stage, a cancelled call and
+ * the death of the publisher all withdraw it in the same way: that entry disappears. A failed stage first writes its
  * reason into the head, the entry that names the published revision and the canary.
  *
  * <p>Confined to its own serial executor.
@@ -98,13 +98,15 @@ final class RolloutRun {
     /** Tests the condition that the rollout waits for. */
     private Runnable onChange = () -> {};
 
-    /** The number of the new revision; 0 until the first step has published it. */
+    /** The number of the new revision; 0 until the first stage has published it. */
     private long revision;
 
-    /** The instances of the step that is baking, or that baked last. */
+    /** The instances of the stage that is baking, or that baked last. */
     private List<SessionId> baked = List.of();
 
-    /** The instances that use the change, by the check of the latest step. Those outside the canary are not updated. */
+    /**
+     * The instances that use the change, by the check of the latest stage. Those outside the canary are not updated.
+     */
     private Witnesses witnesses = Witnesses.NONE;
 
     /** The instances that have announced their shutdown, by adding their session to the marker's value. */
@@ -130,7 +132,7 @@ final class RolloutRun {
                         .build())
                 .thenComposeAsync(created -> watch(), executor)
                 .thenComposeAsync(
-                        ready -> publish(update, Optional.of(plan.steps().get(0)), false), executor)
+                        ready -> publish(update, Optional.of(plan.stages().get(0)), false), executor)
                 .thenComposeAsync(first -> first.isChange() ? continueAfter(first) : completedFuture(first), executor)
                 .whenCompleteAsync(
                         (published, failure) -> {
@@ -140,7 +142,7 @@ final class RolloutRun {
                             store.release(question);
                         },
                         executor)
-                // A cancelled stage would skip the clean-up above, so the caller gets a copy.
+                // A cancelled future would skip the clean-up above, so the caller gets a copy.
                 .copy();
     }
 
@@ -150,49 +152,49 @@ final class RolloutRun {
         if (!witnesses.unused().isEmpty()) {
             progress.accept("no instance uses, and so none tries: " + String.join(", ", witnesses.unused()));
         }
-        CompletableFuture<?> steps = replacingStopped(plan.steps().get(0), bake(), Set.of());
-        for (Rollout.Step target : plan.steps().subList(1, plan.steps().size())) {
-            steps = steps.thenComposeAsync(
+        CompletableFuture<?> stages = replacingStopped(plan.stages().get(0), bake(), Set.of());
+        for (Rollout.Stage target : plan.stages().subList(1, plan.stages().size())) {
+            stages = stages.thenComposeAsync(
                     done -> replacingStopped(
                             target, widen(target).thenComposeAsync(widened -> bake(), executor), Set.of()),
                     executor);
         }
-        return steps.handleAsync((done, failure) -> failure == null ? promote() : withdraw(failure), executor)
+        return stages.handleAsync((done, failure) -> failure == null ? promote() : withdraw(failure), executor)
                 .thenCompose(result -> result)
                 .thenApplyAsync(
                         last -> new Publication(last.revision(), true, last.check(), Optional.of(errors.evidence())),
                         executor);
     }
 
-    private CompletableFuture<Publication> widen(Rollout.Step target) {
+    private CompletableFuture<Publication> widen(Rollout.Stage target) {
         return publish(promotion(), Optional.of(target), true);
     }
 
     /**
-     * Repeats a step if an instance stops in an orderly way.
+     * Repeats a stage if an instance stops in an orderly way.
      *
-     * @param stopped the instances that have stopped in this step so far
+     * @param stopped the instances that have stopped in this stage so far
      */
     private CompletableFuture<Boolean> replacingStopped(
-            Rollout.Step target, CompletableFuture<?> step, Set<SessionId> stopped) {
-        return unlessStopped(step.thenApply(done -> true), () -> {
+            Rollout.Stage target, CompletableFuture<?> stage, Set<SessionId> stopped) {
+        return unlessStopped(stage.thenApply(done -> true), () -> {
             List<SessionId> gone = baked.stream().filter(stops::contains).toList();
             Set<SessionId> all = new HashSet<>(stopped);
             all.addAll(gone);
             String event = gone.stream().map(session -> nameOf(session, known)).collect(Collectors.joining(", "))
                     + " has stopped";
             if (all.size() > allowedStops(witnesses.all().size() + stopped.size())) {
-                throw new StepFailure(
+                throw new StageFailure(
                         event + "; with " + all.size() + " stops in one step, the change may be the cause");
             }
-            progress.accept(event + "; the step begins again");
+            progress.accept(event + "; the stage begins again");
             Witnesses before = witnesses;
             CompletableFuture<?> again = widen(target)
                     .thenComposeAsync(
                             replaced -> {
                                 List<String> lost = witnesses.lostSince(before);
                                 if (!lost.isEmpty()) {
-                                    throw new StepFailure("no instance is left that uses " + String.join(", ", lost));
+                                    throw new StageFailure("no instance is left that uses " + String.join(", ", lost));
                                 }
                                 baked = List.of();
                                 return bake();
@@ -203,7 +205,7 @@ final class RolloutRun {
     }
 
     /**
-     * Limits the stops in one step. The new value may make instances shut themselves down, and unlimited replacement
+     * Limits the stops in one stage. The new value may make instances shut themselves down, and unlimited replacement
      * would then stop all of them, one after the other.
      */
     private int allowedStops(int users) {
@@ -214,7 +216,7 @@ final class RolloutRun {
     private <T> CompletableFuture<T> unlessStopped(CompletableFuture<T> work, Supplier<CompletableFuture<T>> instead) {
         return work.exceptionallyComposeAsync(
                 failure -> {
-                    SessionId absent = Failures.cause(failure) instanceof StepFailure step ? step.absent() : null;
+                    SessionId absent = Failures.cause(failure) instanceof StageFailure stage ? stage.absent() : null;
                     if (absent == null) {
                         return failedFuture(failure);
                     }
@@ -251,9 +253,10 @@ final class RolloutRun {
         return update.options().checkTimeout().map(promotion::checkWithin).orElse(promotion);
     }
 
-    private CompletableFuture<Publication> publish(ConfigUpdate step, Optional<Rollout.Step> size, boolean continues) {
+    private CompletableFuture<Publication> publish(
+            ConfigUpdate stage, Optional<Rollout.Stage> size, boolean continues) {
         PublishRequest request =
-                new PublishRequest(step.requireAnswer(), size.map(CanaryTarget.Share::new), marker.name(), continues);
+                new PublishRequest(stage.requireAnswer(), size.map(CanaryTarget.Share::new), marker.name(), continues);
         Publish publish = new Publish(store, request, call);
         return publish.begin()
                 .thenApplyAsync(
@@ -267,7 +270,7 @@ final class RolloutRun {
     /** Waits until the instances of the canary run it, and then for the time that they must stay healthy. */
     private CompletableFuture<?> bake() {
         List<SessionId> chosen = head.canary().map(Canary::instances).orElse(List.of());
-        // A step that adds no instance has nothing to test.
+        // A stage that adds no instance has nothing to test.
         if (!chosen.isEmpty() && baked.containsAll(chosen)) {
             return completedFuture(true);
         }
@@ -279,7 +282,7 @@ final class RolloutRun {
                 .thenComposeAsync(
                         isApplied -> {
                             if (!isApplied) {
-                                throw new StepFailure(names(late()) + " did not apply it within "
+                                throw new StageFailure(names(late()) + " did not apply it within "
                                         + Durations.format(plan.applyTimeout()));
                             }
                             List<InstanceEntry> unchecked = onCanary()
@@ -287,18 +290,18 @@ final class RolloutRun {
                                     .toList();
                             progress.accept("running on " + names(onCanary().toList())
                                     + (unchecked.isEmpty() ? "" : "; no health check on " + names(unchecked)));
-                            errors.beginStep(revision);
+                            errors.beginStage(revision);
                             return await(plan.bakeTime(), () -> {
                                 requireSound(true);
                                 return false;
                             });
                         },
                         executor)
-                .thenComposeAsync(done -> endStep(), executor);
+                .thenComposeAsync(done -> endStage(), executor);
     }
 
-    /** Waits for the last request counts of a step, and reports its outcome. */
-    private CompletableFuture<?> endStep() {
+    /** Waits for the last request counts of a stage, and reports its outcome. */
+    private CompletableFuture<?> endStage() {
         errors.askLastTime();
         return await(ErrorWatch.INTERVAL, () -> {
                     requireSound(true);
@@ -306,7 +309,7 @@ final class RolloutRun {
                 })
                 .thenRunAsync(
                         () -> {
-                            String evidence = errors.endStep().summary();
+                            String evidence = errors.endStage().summary();
                             requireSound(true);
                             progress.accept("no problem for " + Durations.format(plan.bakeTime()) + "; " + evidence);
                         },
@@ -332,17 +335,17 @@ final class RolloutRun {
                 .toList();
     }
 
-    /** Throws if the step has failed. {@code isApplied} says that all its instances have begun to run the canary. */
+    /** Throws if the stage has failed. {@code isApplied} says that all its instances have begun to run the canary. */
     private void requireSound(boolean isApplied) {
         if (!head.rollout().equals(marker.name())) {
-            throw new StepFailure(head.withdrawn().getOrDefault(revision, Head.ENDED_BY_OPERATOR));
+            throw new StageFailure(head.withdrawn().getOrDefault(revision, Head.ENDED_BY_OPERATOR));
         }
         List<Instance> present = status().instances().stream()
                 .filter(instance -> !stops.contains(instance.session()))
                 .toList();
         requireSound(revision, baked, isApplied, present, known);
         errors.problem().ifPresent(reason -> {
-            throw new StepFailure(reason);
+            throw new StageFailure(reason);
         });
     }
 
@@ -365,17 +368,17 @@ final class RolloutRun {
                     .map(refusal -> "refuses it: " + refusal.reason())
                     .or(() -> instance.problem().filter(any -> instance.revision() == revision));
             if (problem.isPresent()) {
-                throw new StepFailure(instance.owner() + " " + problem.get());
+                throw new StageFailure(instance.owner() + " " + problem.get());
             }
             boolean runsAnother = instance.origin().isPresent() && instance.revision() != revision;
             if (isApplied && runsAnother && canary.contains(instance.session())) {
-                throw new StepFailure(instance.owner() + " no longer runs it");
+                throw new StageFailure(instance.owner() + " no longer runs it");
             }
         }
         Set<SessionId> missing = new HashSet<>(canary);
         present.forEach(instance -> missing.remove(instance.session()));
         canary.stream().filter(missing::contains).findFirst().ifPresent(session -> {
-            throw new StepFailure(nameOf(session, known) + " has disappeared, or does not answer", session);
+            throw new StageFailure(nameOf(session, known) + " has disappeared, or does not answer", session);
         });
     }
 
@@ -429,7 +432,7 @@ final class RolloutRun {
         return new RolloutWithdrawnException(
                 revision,
                 cause instanceof QuorateException ? String.valueOf(cause.getMessage()) : "its call has ended",
-                cause instanceof StepFailure ? null : cause);
+                cause instanceof StageFailure ? null : cause);
     }
 
     /** Reports the outcome once the instances have followed it. The future never fails. */

@@ -148,7 +148,7 @@ public final class StoredPublisher implements ConfigPublisher {
     private Operation<Publication> rollOut(ConfigUpdate update, Rollout plan, Executor listenerThread) {
         PublishRequest request = PublishRequest.of(update);
         if (update.options().isForced() || request.canary().isPresent()) {
-            throw new IllegalArgumentException("a rollout checks each step and chooses its own instances;"
+            throw new IllegalArgumentException("a rollout checks each stage and chooses its own instances;"
                     + " give it an update that is neither forced nor a canary");
         }
         Listeners<String> progress = new Listeners<>("the rollout of configuration '" + name + "'", listenerThread);

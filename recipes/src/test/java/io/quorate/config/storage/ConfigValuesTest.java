@@ -84,7 +84,7 @@ final class ConfigValuesTest {
                         Optional.of(Duration.ofSeconds(9)),
                         Set.of("fee", "tax"),
                         List.of(),
-                        Optional.of(new Rollout.Step(5, true)),
+                        Optional.of(new Rollout.Stage(5, true)),
                         OptionalInt.of(4)));
         assertThat(update.expectedRevision()).hasValue(7);
         assertThat(List.of(update.author(), update.comment())).containsExactly("ana", "spring");

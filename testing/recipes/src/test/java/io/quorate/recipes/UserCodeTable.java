@@ -410,7 +410,7 @@ final class UserCodeTable {
 
     private static CompletableFuture<?> rollOut(FaultyUser user, Consumer<String> progress) {
         publish(user, "1");
-        Rollout plan = Rollout.inSteps("1").bake(Duration.ofSeconds(2)).onProgress(progress);
+        Rollout plan = Rollout.inStages("1").bake(Duration.ofSeconds(2)).onProgress(progress);
         return user.other
                 .configPublisher(NAME)
                 .rollOutAsync(ConfigUpdate.create().set("limit", "2"), plan);

@@ -121,7 +121,7 @@ final class OldInstance implements AutoCloseable {
         ConfigWatcher.builder("pool", ConfigCodec.raw()).healthCheck(List::of).start(client);
         until(() -> pool.status().upToDate().size() == 1);
         CountDownLatch baking = new CountDownLatch(1);
-        Rollout plan = Rollout.inSteps("1").bake(Duration.ofHours(1)).onProgress(line -> {
+        Rollout plan = Rollout.inStages("1").bake(Duration.ofHours(1)).onProgress(line -> {
             if (line.startsWith("running on")) {
                 baking.countDown();
             }

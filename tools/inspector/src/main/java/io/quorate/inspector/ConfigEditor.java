@@ -28,7 +28,7 @@ import java.util.Set;
  * published revision as its {@code base}. A rollback and a promotion name a {@code revision}. An edit has the fields
  * {@code set:KEY}, {@code remove:KEY} and {@code later:KEY}, for a key that no running instance needs to know. Fields
  * {@code instance:SESSION} or a {@code percent} make it a canary, which only some instances get. Fields {@code steps}
- * and {@code bake} make it a rollout, which widens a canary and waits for the bake time at each step.
+ * and {@code bake} make it a rollout, which widens a canary and waits for the bake time at each stage.
  *
  * <p>In a <i>check</i>, the application's running instances answer whether they accept the change, and name its
  * <i>restart keys</i>, which only a restart applies. No answer may let an operator test a guess of a secret value.
@@ -58,7 +58,7 @@ final class ConfigEditor {
     /** Returns the answers of the instances, which contain no values. */
     Map<String, Object> check(Map<String, String> order) throws InterruptedException {
         return checks.run(() -> {
-            // Fails for mistyped steps.
+            // Fails for mistyped stages.
             plan(order);
             ConfigCheck check = publisher(order).check(update(order));
             boolean hidesRestart = setsHiddenValue(order, check);
@@ -123,7 +123,7 @@ final class ConfigEditor {
 
     private static Optional<Rollout> plan(Map<String, String> order) {
         return Optional.ofNullable(order.get("steps"))
-                .map(steps -> Rollout.inSteps(steps).bake(bakeTime(required(order, "bake"))));
+                .map(stages -> Rollout.inStages(stages).bake(bakeTime(required(order, "bake"))));
     }
 
     private static Duration bakeTime(String text) {

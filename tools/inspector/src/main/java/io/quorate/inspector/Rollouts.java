@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 /**
  * Runs the rollouts that operators begin on the page, and keeps their progress and outcomes. Thread-safe.
  *
- * <p>A <i>rollout</i> gives a new revision of a configuration to more instances in each step, and publishes it after
+ * <p>A <i>rollout</i> gives a new revision of a configuration to more instances in each stage, and publishes it after
  * the last one. Until then the revision is a <i>canary</i>, which can be withdrawn. Cancelling a rollout's future
  * withdraws it.
  */
@@ -51,7 +51,7 @@ final class Rollouts implements AutoCloseable {
     }
 
     /**
-     * Returns as soon as the instances have accepted an update and its first step is stored. Fails as a publish does.
+     * Returns as soon as the instances have accepted an update and its first stage is stored. Fails as a publish does.
      *
      * @throws IllegalStateException if too many rollouts are running
      */
@@ -150,7 +150,7 @@ final class Rollouts implements AutoCloseable {
             });
         }
 
-        /** The first line follows the commit of the first step. */
+        /** The first line follows the commit of the first stage. */
         private void onProgress(String line) {
             synchronized (this) {
                 if (lines.size() == MAX_LINES) {

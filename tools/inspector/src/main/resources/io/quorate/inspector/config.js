@@ -31,7 +31,7 @@ function Instance({ each, item }) {
     ${refuses && html`<p class="reason">${refuses}</p>`}</li>`;
 }
 
-/** Shows a canary, which may be the current step of any publisher's rollout. */
+/** Shows a canary, which may be the current stage of any publisher's rollout. */
 function Canary({ item, act, view }) {
   const { revision, sessions, isRollout, reason, author } = item.canary;
   const what = (isRollout ? 'the rollout of ' : 'canary ') + revision;
@@ -214,13 +214,13 @@ function Target({ action, watchers, target, instances, percent, steps, bake, onC
       <option value="all">For all instances</option>
       <option value="named">As a canary for chosen instances</option>
       <option value="share">As a canary for a percentage</option>
-      ${action !== 'promote' && html`<option value="steps">In steps</option>`}
+      ${action !== 'promote' && html`<option value="steps">In stages</option>`}
     </select>
     ${target === 'named' && choices.map(({ session, name }) => html`<${Option} key=${session}
       checked=${instances.includes(session)} onChange=${(chosen) => choose(session, chosen)}>${name}<//>`)}
-    ${target === 'steps' && html`<label class="option">Steps <input ...${field('steps', steps)} /></label>
+    ${target === 'steps' && html`<label class="option">Stages <input ...${field('steps', steps)} /></label>
       <label class="option">Bake time <input ...${field('bake', bake)} /></label>
-      <p class="soft small">Each step is a number or a percentage of instances, which must stay healthy for the bake
+      <p class="soft small">Each stage is a number or a percentage of instances, which must stay healthy for the bake
         ${' '}time. Otherwise the rollout is withdrawn. That also happens if the inspector stops.</p>`}
     ${target === 'share' && html`<label class="option"><input name="percent" type="number" min="1" max="100" value=${percent}
       onInput=${(e) => onChange({ percent: e.target.value })} />percent</label>`}
@@ -314,8 +314,8 @@ export class ConfigDialog extends Component {
     const { rows, base, check, busy, error, force } = state;
     const outdated = action && rows && !busy && base !== item.revision;
     const refused = check && check.reasons.length > 0;
-    const inSteps = state.target === 'steps';
-    const obstacle = inSteps && check?.hidesRestart
+    const inStages = state.target === 'steps';
+    const obstacle = inStages && check?.hidesRestart
       && 'The page rolls out only values that all instances let it show. Publish a canary, or use the command line.';
     const blocked = !check || outdated || obstacle || (refused && !force);
     const field = (name) => ({ name, required: true, autocomplete: 'off', value: state[name], onInput: (e) => this.setState({ [name]: e.target.value }) });
@@ -344,10 +344,10 @@ export class ConfigDialog extends Component {
         ${busy && html`<p class="soft" role="status">Waiting for the instances …</p>`}
         ${error && html`<p class="reason" role="alert">${error}</p>`}
         <footer>
-          ${refused && !inSteps && html`<${Option} checked=${force} onChange=${(chosen) => this.setState({ force: chosen })}>Force it despite the refusal<//>`}
+          ${refused && !inStages && html`<${Option} checked=${force} onChange=${(chosen) => this.setState({ force: chosen })}>Force it despite the refusal<//>`}
           <button type="button" onClick=${() => onClose()}>${action ? 'Cancel' : 'Close'}</button>
           ${action && html`<button type="button" disabled=${!rows || busy || outdated} onClick=${this.check}>Check</button>
-            <button class="danger" disabled=${!!blocked}>${inSteps ? 'Begin the rollout' : VERBS[action]}</button>`}
+            <button class="danger" disabled=${!!blocked}>${inStages ? 'Begin the rollout' : VERBS[action]}</button>`}
         </footer>
       </form>
     </dialog>`;

@@ -202,7 +202,7 @@ final class ConfigEditingTest {
         awaitItem("/rollout/outcome", "revision 2 was withdrawn by an operator: too early");
 
         CompletableFuture<?> foreign = publisher.rollOutAsync(
-                ConfigUpdate.create().set("limit", "8"), Rollout.inSteps("1").bake(Duration.ofHours(1)));
+                ConfigUpdate.create().set("limit", "8"), Rollout.inStages("1").bake(Duration.ofHours(1)));
         awaitItem("/canary/revision", "3");
         awaitItem("/canary/isRollout", "true");
         post(200, ACT, "action", "withdraw", "revision", 3);
@@ -236,7 +236,7 @@ final class ConfigEditingTest {
     @Test
     void rolloutsInMemoryAreBounded() throws Exception {
         ConfigUpdate update = ConfigUpdate.create().set("limit", "6");
-        Rollout slow = Rollout.inSteps("1").bake(Duration.ofHours(1));
+        Rollout slow = Rollout.inStages("1").bake(Duration.ofHours(1));
         for (int i = 0; i <= Rollouts.MAX_ROLLOUTS; i++) {
             ConfigPublisher other = operator.configPublisher("c" + i);
             ConfigWatcher.builder(other.name(), ConfigCodec.raw()).start(operator);

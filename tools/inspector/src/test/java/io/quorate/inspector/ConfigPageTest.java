@@ -182,7 +182,7 @@ final class ConfigPageTest extends PageInBrowser {
 
             publisher.rollOutAsync(
                     ConfigUpdate.create().set("discount", "6").by("pipeline"),
-                    Rollout.inSteps("1").bake(Duration.ofHours(1)));
+                    Rollout.inStages("1").bake(Duration.ofHours(1)));
             awaitText("aside", "for shop-1 · pipeline");
             assertThat(browser.findElement(By.tagName("aside")).getText()).doesNotContain("Promote");
         }
@@ -194,7 +194,7 @@ final class ConfigPageTest extends PageInBrowser {
     }
 
     private void beginRollout(String bake, String reason) throws IOException {
-        click("In steps");
+        click("In stages");
         type("steps", "1,50%");
         type("bake", bake);
         confirm(reason);

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  *       change that follows its end.
  *   <li>{@code CanaryIsNotPassed}: only a rollback or a forced update replaces a canary.
  *   <li>{@code OneContent}: no number is used twice.
- *   <li>{@code HarmIsWithdrawn}: the rollout of a harmful value ends at its first step.
+ *   <li>{@code HarmIsWithdrawn}: the rollout of a harmful value ends at its first stage.
  *   <li>{@code WithdrawnIsOver}: a rollout that is reported as withdrawn is neither running nor published.
  * </ul>
  */
@@ -242,7 +242,7 @@ final class ConfigTruth {
     }
 
     /**
-     * Returns whether a rollout only repeats its step, because an instance has announced its shutdown. That instance
+     * Returns whether a rollout only repeats its stage, because an instance has announced its shutdown. That instance
      * may have stopped before it could notice any harm.
      */
     private boolean replacesStoppedInstances(Head next) {

@@ -41,7 +41,7 @@ final class ConfigWorkload implements Workload {
     private static final List<Kind> WITH_CANARY = Stream.concat(
                     Stream.of(Kind.values()), Stream.of(Kind.PROMOTE, Kind.PROMOTE, Kind.WITHDRAW))
             .toList();
-    private static final List<String> STEPS = List.of("1", "1,2", "1,100%");
+    private static final List<String> STAGES = List.of("1", "1,2", "1,100%");
 
     /** The values of {@link ConfigCall#HARMFUL}. */
     private static final String TO_HEALTH = "to the health";
@@ -149,7 +149,7 @@ final class ConfigWorkload implements Workload {
                     callLater();
                 }
             } else if (hasRollout && random.chance(0.7)) {
-                // Otherwise hardly any rollout would reach its last step.
+                // Otherwise hardly any rollout would reach its last stage.
                 callLater();
             } else {
                 disturb(begin(newCall(any(hasCanary ? WITH_CANARY : WITHOUT_CANARY))));
@@ -200,7 +200,7 @@ final class ConfigWorkload implements Workload {
                 case ROLLOUT ->
                     publisher.rollOutAsync(
                             call.update,
-                            Rollout.inSteps(any(STEPS)).bake(millis(0, 150)).applyWithin(millis(50, 900)));
+                            Rollout.inStages(any(STAGES)).bake(millis(0, 150)).applyWithin(millis(50, 900)));
                 default -> publisher.publishAsync(call.update);
             };
             future.whenComplete((value, failure) -> {

@@ -192,7 +192,7 @@ public enum RecipeBug {
     CANARY_REACHES_ALL(Source.LOADER, "canary -> canary.instances()", "canary -> true || canary.instances()"),
     /** A rollout continues although a health check has failed. */
     FAILED_HEALTH_CHECK_PASSES(Source.HEALTH, "if (problems.isEmpty()) {", "if (true) {"),
-    /** A rollout that is cancelled before its first step leaves its entry. */
+    /** A rollout that is cancelled before its first stage leaves its entry. */
     CANCELLED_ROLLOUT_STAYS(Source.ROLLOUT, ".copy();", ";"),
 
     // ---- backups

@@ -31,7 +31,7 @@ public final class SafeRollout {
             startShop(second);
 
             ConfigUpdate update = ConfigUpdate.create().set("host", "pay.example.invalid");
-            Rollout plan = Rollout.inSteps("1,25%").bake(Duration.ofMinutes(2));
+            Rollout plan = Rollout.inStages("1,25%").bake(Duration.ofMinutes(2));
             try {
                 publisher.rollOut(update, plan);
             } catch (RolloutWithdrawnException e) {

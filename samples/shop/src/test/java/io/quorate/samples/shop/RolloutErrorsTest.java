@@ -90,7 +90,7 @@ final class RolloutErrorsTest {
 
             CompletableFuture<Publication> rollout = shop.getBean(Quorate.class)
                     .configPublisher(name)
-                    .rollOutAsync(ConfigUpdate.create().set("size", "0").checkWithin(LIMIT), Rollout.inSteps("1"));
+                    .rollOutAsync(ConfigUpdate.create().set("size", "0").checkWithin(LIMIT), Rollout.inStages("1"));
             await().atMost(LIMIT).until(() -> status(shop, "/orders") == 500);
             await().atMost(LIMIT).pollInterval(Duration.ofMillis(10)).until(() -> {
                 status(shop, "/orders");

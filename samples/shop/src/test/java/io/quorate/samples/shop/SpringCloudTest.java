@@ -103,7 +103,7 @@ final class SpringCloudTest {
         assertThat(one.getBean(ConfigHealthCheck.class).problems()).isEmpty();
         prices.rollOut(
                 update.set("order", "12"),
-                Rollout.inSteps("1").bake(Duration.ZERO).applyWithin(LIMIT));
+                Rollout.inStages("1").bake(Duration.ZERO).applyWithin(LIMIT));
 
         await().atMost(LIMIT).until(() -> other.getBean(Prices.class).getOrder() == 12);
     }

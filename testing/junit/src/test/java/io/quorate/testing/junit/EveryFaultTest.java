@@ -281,7 +281,7 @@ class EveryFaultTest {
                         () -> ben.configPublisher("range")
                                 .rollOut(
                                         ConfigUpdate.create().set("max", "3"),
-                                        Rollout.inSteps("100%").bake(Duration.ofMillis(100))));
+                                        Rollout.inStages("100%").bake(Duration.ofMillis(100))));
                 sweep.run();
             }
         }

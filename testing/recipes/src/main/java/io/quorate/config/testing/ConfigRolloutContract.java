@@ -127,7 +127,7 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
         publish(operator, limits(1, 5));
         List<Integer> ofA = maxima(unhealthyAt(13, "a"));
         List<Integer> ofB = maxima(unhealthyAt(13, "b"));
-        Rollout plan = Rollout.inSteps("1,100%").bake(Duration.ofMillis(50));
+        Rollout plan = Rollout.inStages("1,100%").bake(Duration.ofMillis(50));
 
         assertThatThrownBy(() -> await(publisher.rollOutAsync(limits(1, 13), plan)))
                 .isInstanceOf(RolloutWithdrawnException.class)
@@ -148,7 +148,7 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
         ConfigWatcher<Limits> older = present("a");
         ConfigWatcher<NextLimits> first = next("b");
         ConfigWatcher<NextLimits> second = next("c");
-        Rollout plan = Rollout.inSteps("1").bake(Duration.ofHours(1));
+        Rollout plan = Rollout.inStages("1").bake(Duration.ofHours(1));
 
         var rollout = publisher.rollOutAsync(ConfigUpdate.create().set("burst", "3"), plan);
         await(first.awaitAsync(snapshot -> snapshot.revision() == 2));

@@ -264,7 +264,7 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
         return client.configPublisher(name)
                 .rollOutAsync(
                         ConfigUpdate.create().set("size", "8"),
-                        Rollout.inSteps("1").bake(Duration.ZERO));
+                        Rollout.inStages("1").bake(Duration.ZERO));
     }
 
     private static CompletableFuture<?> readConfig(Quorate client, String name) {

@@ -69,7 +69,7 @@ final class SampleCalls {
                 ValueCodec.text(),
                 ConfigCodec.raw(),
                 ConfigUpdate.create().set("limit", "1"),
-                Rollout.inSteps("1"),
+                Rollout.inStages("1"),
                 new RequestCounts(),
                 CircuitBreakerOptions.builder().build(),
                 CircuitBreaker.ManualOverride.forcedOpen("sample", SECOND),

@@ -277,7 +277,7 @@ final class ConfigOperatorTest extends ConfigModel {
         publisher.publish(whole);
         publisher.publish(limits(1, 3).asCanaryForPercent(1));
         publisher.withdrawCanary();
-        publisher.rollOut(limits(1, 4), Rollout.inSteps("1").bake(Duration.ZERO));
+        publisher.rollOut(limits(1, 4), Rollout.inStages("1").bake(Duration.ZERO));
         publisher.publish(ConfigUpdate.rollbackTo(1).by("ana"));
         assertThat(publisher.delete(true)).isTrue();
         assertThat(publisher.delete(true)).isFalse();
@@ -302,7 +302,7 @@ final class ConfigOperatorTest extends ConfigModel {
         assertThatThrownBy(() -> publisher.publish(bad)).isInstanceOf(InvalidKeyException.class);
         assertThatThrownBy(() -> publisher.check(bad)).isInstanceOf(InvalidKeyException.class);
         assertThatThrownBy(() -> publisher.checkAsync(bad)).isInstanceOf(InvalidKeyException.class);
-        assertThatThrownBy(() -> publisher.rollOutAsync(bad, Rollout.inSteps("1")))
+        assertThatThrownBy(() -> publisher.rollOutAsync(bad, Rollout.inStages("1")))
                 .isInstanceOf(InvalidKeyException.class);
     }
 

@@ -44,7 +44,7 @@ final class ConfigRaceTest extends ConfigModel {
 
     private static final Key ROOT = Key.of("/config/shop");
     private static final String REVISIONS = "/config-revisions/shop/";
-    private static final Rollout PLAN = Rollout.inSteps("1").bake(Duration.ofSeconds(5));
+    private static final Rollout PLAN = Rollout.inStages("1").bake(Duration.ofSeconds(5));
 
     record Limit(@DefaultValue("1") int max) {}
 

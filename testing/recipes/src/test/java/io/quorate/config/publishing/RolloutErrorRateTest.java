@@ -116,10 +116,10 @@ final class RolloutErrorRateTest extends ConfigModel {
 
     @ParameterizedTest
     @ValueSource(strings = {"1,50%", "100%", "1,100%"})
-    void serviceWithFivePercentErrorsPasses(String steps) {
+    void serviceWithFivePercentErrorsPasses(String stages) {
         warmUp(4);
 
-        assertThat(evidenceOf(begin(0.05, steps)).isSufficient()).isTrue();
+        assertThat(evidenceOf(begin(0.05, stages)).isSufficient()).isTrue();
         assertThat(progress).anyMatch(line -> line.startsWith("no problem for 1 min; no rise in errors: "));
     }
 
@@ -138,7 +138,7 @@ final class RolloutErrorRateTest extends ConfigModel {
     }
 
     @Test
-    void outageSinceAnEarlierStepDoesNotFailTheStepOfAll() {
+    void outageSinceAnEarlierStageDoesNotFailTheStageOfAll() {
         warmUp(4);
         CompletableFuture<Publication> rollout = begin(0.05, "1,100%");
         serve(30);
@@ -196,7 +196,7 @@ final class RolloutErrorRateTest extends ConfigModel {
     }
 
     @Test
-    void errorsInTheLastSecondsOfAStepCount() {
+    void errorsInTheLastSecondsOfAStageCount() {
         warmUp(2);
         CompletableFuture<Publication> rollout = begin(0.05, "1");
         serve(56);
@@ -270,9 +270,9 @@ final class RolloutErrorRateTest extends ConfigModel {
         }
     }
 
-    private CompletableFuture<Publication> begin(double rate, String steps) {
+    private CompletableFuture<Publication> begin(double rate, String stages) {
         progress.clear();
-        return publisher.rollOutAsync(errorRate(rate), Rollout.inSteps(steps).onProgress(progress::add));
+        return publisher.rollOutAsync(errorRate(rate), Rollout.inStages(stages).onProgress(progress::add));
     }
 
     private CompletableFuture<Publication> finish(CompletableFuture<Publication> rollout) {

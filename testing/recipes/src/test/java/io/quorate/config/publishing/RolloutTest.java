@@ -107,7 +107,7 @@ final class RolloutTest extends ConfigModel {
     private final List<Shop> shops = new ArrayList<>();
     private final List<String> progress = new ArrayList<>();
     private final Rollout plan =
-            Rollout.inSteps("1,25%,50%").bake(Duration.ofMinutes(2)).onProgress(progress::add);
+            Rollout.inStages("1,25%,50%").bake(Duration.ofMinutes(2)).onProgress(progress::add);
 
     @SuppressWarnings("NullAway.Init")
     private ConfigPublisher publisher;
@@ -137,7 +137,7 @@ final class RolloutTest extends ConfigModel {
     }
 
     @Test
-    void eachStepBakesBeforeTheNextOneBegins() {
+    void eachStageBakesBeforeTheNextOneBegins() {
         CompletableFuture<Publication> rollout = publisher.rollOutAsync(max(NEW).by("ana"), plan);
 
         pass(119);
@@ -162,7 +162,7 @@ final class RolloutTest extends ConfigModel {
     }
 
     @Test
-    void oneFailedHealthCheckInALaterStepWithdrawsAll() {
+    void oneFailedHealthCheckInALaterStageWithdrawsAll() {
         CompletableFuture<Publication> rollout = publisher.rollOutAsync(max(NEW), plan);
         pass(200);
 
@@ -214,7 +214,7 @@ final class RolloutTest extends ConfigModel {
     }
 
     @Test
-    void instanceThatRefusesALaterStepWithdrawsIt() {
+    void instanceThatRefusesALaterStageWithdrawsIt() {
         CompletableFuture<Publication> rollout = begin();
 
         shops.get(3).refuses = true;
@@ -224,7 +224,7 @@ final class RolloutTest extends ConfigModel {
     }
 
     @Test
-    void frozenInstanceWithoutAHealthCheckIsFoundByTheNextStep() {
+    void frozenInstanceWithoutAHealthCheckIsFoundByTheNextStage() {
         Shop frozen = shops.get(0);
         frozen.watcher.close();
         ConfigWatcher<Limits> unchecked = frozen.client.watchConfig(NAME, Limits.class);
@@ -327,7 +327,7 @@ final class RolloutTest extends ConfigModel {
     }
 
     @Test
-    void equalConfigurationNeedsNoSteps() {
+    void equalConfigurationNeedsNoStages() {
         ConfigUpdate same =
                 ConfigUpdate.replaceAll(await(operator.currentAsync()).entries());
 

@@ -73,7 +73,7 @@ final class RolloutWitnessTest extends ConfigModel {
     private final Map<String, Running> running = new HashMap<>();
     private final List<String> progress = new ArrayList<>();
     private final Rollout plan =
-            Rollout.inSteps("1,50%").bake(Duration.ofMinutes(1)).onProgress(progress::add);
+            Rollout.inStages("1,50%").bake(Duration.ofMinutes(1)).onProgress(progress::add);
 
     @SuppressWarnings("NullAway.Init")
     private ConfigPublisher publisher;
@@ -90,7 +90,7 @@ final class RolloutWitnessTest extends ConfigModel {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void stepsCountOnlyInstancesThatUseTheChange(boolean isRemoval) {
+    void stagesCountOnlyInstancesThatUseTheChange(boolean isRemoval) {
         start(Mail.class, "a", "b", "c", "d");
         start(Orders.class, "w", "x", "y", "z");
 
@@ -102,7 +102,7 @@ final class RolloutWitnessTest extends ConfigModel {
     }
 
     @Test
-    void eachChangedKeyHasItsShareOfEachStep() {
+    void eachChangedKeyHasItsShareOfEachStage() {
         start(Mail.class, "a", "b", "c", "d");
         start(Orders.class, "w", "x", "y", "z");
 
@@ -195,7 +195,7 @@ final class RolloutWitnessTest extends ConfigModel {
         pass(58);
 
         assertThat(onCanary()).containsExactly("x");
-        assertThat(progress).contains("w has stopped; the step begins again").doesNotContain("no problem for 1 min");
+        assertThat(progress).contains("w has stopped; the stage begins again").doesNotContain("no problem for 1 min");
         pass(10);
         assertThat(await(rollout).revision()).isEqualTo(2);
     }

@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
  * <p>A configuration is a series of numbered <i>revisions</i>; 0 means that it was never published. It has single keys,
  * or one <i>document</i> with a whole file. The <i>instances</i> are the application's processes that watch it, and may
  * refuse a change beforehand. A <i>canary</i> is a revision for only some of them, and a <i>rollout</i> widens a canary
- * in steps. {@link ConfigSender} publishes a change, and returns the exit status.
+ * in stages. {@link ConfigSender} publishes a change, and returns the exit status.
  */
 @Command(
         name = "config",

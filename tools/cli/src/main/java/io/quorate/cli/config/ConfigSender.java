@@ -33,7 +33,7 @@ import java.util.Set;
  * instances and the progress go to the standard error.
  *
  * <p>The <i>instances</i> are the application's processes that watch the configuration. They check an update before it
- * is published. A <i>canary</i> is a revision for only some of them, and a <i>rollout</i> widens a canary in steps.
+ * is published. A <i>canary</i> is a revision for only some of them, and a <i>rollout</i> widens a canary in stages.
  * Revision 0 stands for a configuration that was never published, or for an update that has no number yet.
  */
 final class ConfigSender {

@@ -370,7 +370,7 @@ final class ImportRefreshTest extends ImportFixture {
     void flagCanBeRolledOutUnlessItIsOverridden() throws InterruptedException {
         start(Shop.class, IMPORT, "--shop.gifts=false");
         List<String> progress = new CopyOnWriteArrayList<>();
-        Rollout plan = Rollout.inSteps("1").bake(Duration.ofMillis(1)).onProgress(progress::add);
+        Rollout plan = Rollout.inStages("1").bake(Duration.ofMillis(1)).onProgress(progress::add);
 
         assertThat(prices.rollOut(set("sale", "true"), plan).revision()).isOne();
         assertThat(progress).anyMatch(line -> line.contains("a typo may pass: sale"));

@@ -69,7 +69,7 @@ final class RequestObservationsTest extends ImportFixture {
                     assertThat(shop).hasNotFailed().doesNotHaveBean(ObservationRegistry.class);
 
                     Evidence evidence = operator.configPublisher("limits")
-                            .rollOut(set("size", "2"), Rollout.inSteps("1").bake(Duration.ZERO))
+                            .rollOut(set("size", "2"), Rollout.inStages("1").bake(Duration.ZERO))
                             .evidence()
                             .orElseThrow();
 

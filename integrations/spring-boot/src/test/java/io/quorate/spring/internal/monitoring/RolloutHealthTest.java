@@ -49,9 +49,9 @@ final class RolloutHealthTest extends ImportFixture {
                     BOOT + "health.autoconfigure.actuate.endpoint.HealthEndpointAutoConfiguration");
 
     private static final Rollout PLAN =
-            Rollout.inSteps("100%").bake(Duration.ZERO).applyWithin(LIMIT);
+            Rollout.inStages("100%").bake(Duration.ZERO).applyWithin(LIMIT);
 
-    private static final Rollout ONE_FOR_LONG = Rollout.inSteps("1").bake(Duration.ofHours(1));
+    private static final Rollout ONE_FOR_LONG = Rollout.inStages("1").bake(Duration.ofHours(1));
 
     record Limits(@io.quorate.config.DefaultValue("1") int size) {}
 
