@@ -123,6 +123,9 @@ sealed interface Shape {
 
         private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
 
+        /** Brackets alone prove nothing: an IPv6 address or a regular expression has them, too. */
+        private static final Pattern JSON_ARRAY = Pattern.compile("(?s)\\[\\s*+(\".*\"\\s*+)?]");
+
         @Override
         public @Nullable Object read(@Nullable KeyTree node, String path, List<String> problems) {
             if (node == null) {
@@ -148,6 +151,11 @@ sealed interface Shape {
             String text = scalar.take(node);
             if (text == null || text.isBlank()) {
                 return List.of();
+            }
+            if (JSON_ARRAY.matcher(text.strip()).matches()) {
+                problems.add(path + ": the value is a JSON array; write a,b without brackets and quotes,"
+                        + " or give each element a numbered key");
+                return null;
             }
             int before = problems.size();
             List<@Nullable Object> elements = new ArrayList<>();

@@ -371,6 +371,18 @@ final class RecordCodecTest {
         assertThatThrownBy(() -> decode(Everything.class, wrong)).hasMessageContainingAll(key, "the value is not");
     }
 
+    @Test
+    void jsonArrayIsRefusedAndOtherBracketsAreKept() {
+        record Allowed(List<String> names) {}
+
+        for (String json : List.of("[\"DE\",\"FR\"]", " [ \"DE\" ]\n", "[]")) {
+            assertThatThrownBy(() -> decode(Allowed.class, Map.of("names", json)))
+                    .hasMessageContaining("names: the value is a JSON array");
+        }
+        assertThat(decode(Allowed.class, Map.of("names", "[::1],[a-z]")).names()).containsExactly("[::1]", "[a-z]");
+        assertThat(decode(Allowed.class, Map.of("names/0", "[]")).names()).containsExactly("[]");
+    }
+
     private static List<String> componentsOf(Class<?> type) {
         return Arrays.stream(type.getRecordComponents())
                 .map(RecordComponent::getName)
