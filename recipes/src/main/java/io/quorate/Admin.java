@@ -12,25 +12,23 @@ import io.quorate.config.ConfigPublisher;
 import io.quorate.config.storage.ConfigCatalog;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
+import io.quorate.job.JobProjection;
 import io.quorate.job.JobSnapshot;
-import io.quorate.job.ScheduledJob;
-import io.quorate.leader.LeaderElection;
 import io.quorate.lease.Contender;
 import io.quorate.lease.GrantRule;
 import io.quorate.lease.QueueView;
 import io.quorate.lease.WaitQueue;
-import io.quorate.lock.DistributedLock;
-import io.quorate.lock.DistributedReadWriteLock;
-import io.quorate.lock.DistributedSemaphore;
+import io.quorate.lock.LockWatchers;
+import io.quorate.recipe.CachingWatcher;
+import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.OpenSession;
 import io.quorate.spi.Place;
-import io.quorate.value.AtomicValue;
-import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
 import java.time.Duration;
 import java.util.Collections;
@@ -226,23 +224,23 @@ public final class Admin implements RecipeHost {
 
     private static List<Key> rootsOf(Kind kind) {
         return switch (kind) {
-            case LOCK -> List.of(DistributedLock.ROOT);
-            case READ_WRITE_LOCK -> List.of(DistributedReadWriteLock.ROOT);
-            case SEMAPHORE -> List.of(DistributedSemaphore.ROOT, DistributedSemaphore.PERMITS_ROOT);
-            case LEADERSHIP -> List.of(LeaderElection.ROOT);
-            case GROUP -> List.of(Membership.ROOT);
-            case JOB -> List.of(ScheduledJob.QUEUES, ScheduledJob.ROOT);
+            case LOCK -> List.of(RecipeRoots.LOCKS);
+            case READ_WRITE_LOCK -> List.of(RecipeRoots.READ_WRITE_LOCKS);
+            case SEMAPHORE -> List.of(RecipeRoots.SEMAPHORES, RecipeRoots.SEMAPHORE_PERMITS);
+            case LEADERSHIP -> List.of(RecipeRoots.LEADERS);
+            case GROUP -> List.of(RecipeRoots.GROUPS);
+            case JOB -> List.of(RecipeRoots.JOB_QUEUES, RecipeRoots.JOBS);
             // This module cannot see the incubating recipes. CatalogContract checks that these are their roots.
             case SHARDS -> List.of(Key.of("/shards"));
             case SERVICE -> List.of(Key.of("/services"));
             case TASK_QUEUE -> List.of(Key.of("/tasks"));
             case LATCH -> List.of(Key.of("/latches"));
             case BARRIER -> List.of(Key.of("/barriers"));
-            case ATOMIC_LONG -> List.of(DistributedAtomicLong.ROOT);
-            case ATOMIC_VALUE -> List.of(AtomicValue.ROOT);
-            case ID_GENERATOR -> List.of(IdGenerator.ROOT);
-            case CONFIG -> List.of(ConfigPublisher.ROOT);
-            case CIRCUIT_BREAKER -> List.of(CircuitBreaker.ROOT);
+            case ATOMIC_LONG -> List.of(RecipeRoots.ATOMIC_LONGS);
+            case ATOMIC_VALUE -> List.of(RecipeRoots.ATOMIC_VALUES);
+            case ID_GENERATOR -> List.of(RecipeRoots.IDS);
+            case CONFIG -> List.of(RecipeRoots.CONFIGS);
+            case CIRCUIT_BREAKER -> List.of(RecipeRoots.BREAKERS);
         };
     }
 
@@ -306,8 +304,7 @@ public final class Admin implements RecipeHost {
     private CompletableFuture<Boolean> deleteName(Kind kind, String name) {
         requireNonNull(kind, "kind");
         requireNonNull(name, "name");
-        List<Key> roots =
-                kind == Kind.ID_GENERATOR ? List.of(IdGenerator.ROOT, IdGenerator.FLOORS_ROOT) : rootsOf(kind);
+        List<Key> roots = kind == Kind.ID_GENERATOR ? List.of(RecipeRoots.IDS, RecipeRoots.ID_FLOORS) : rootsOf(kind);
         Key first = roots.get(0);
         Key key = switch (kind) {
             case LOCK, READ_WRITE_LOCK, SEMAPHORE -> RecipeKeys.ofAnyName(context, first, name);
@@ -372,11 +369,11 @@ public final class Admin implements RecipeHost {
     public Watcher<SortedMap<String, QueueView>> watchQueues(Kind kind) {
         context.ensureNotClosing();
         return switch (kind) {
-            case LOCK -> DistributedLock.watchAll(context);
-            case READ_WRITE_LOCK -> DistributedReadWriteLock.watchAll(context);
-            case SEMAPHORE -> DistributedSemaphore.watchAll(context);
-            case LEADERSHIP -> WaitQueue.watchAll(context, LeaderElection.ROOT, GrantRule.FIRST_ONLY);
-            case JOB -> WaitQueue.watchAll(context, ScheduledJob.QUEUES, GrantRule.FIRST_ONLY);
+            case LOCK -> LockWatchers.locks(context);
+            case READ_WRITE_LOCK -> LockWatchers.readWriteLocks(context);
+            case SEMAPHORE -> LockWatchers.semaphores(context);
+            case LEADERSHIP -> WaitQueue.watchAll(context, RecipeRoots.LEADERS, GrantRule.FIRST_ONLY);
+            case JOB -> WaitQueue.watchAll(context, RecipeRoots.JOB_QUEUES, GrantRule.FIRST_ONLY);
             default ->
                 throw new IllegalArgumentException("no " + inWords(kind) + " has a queue of holders and waiters");
         };
@@ -398,7 +395,13 @@ public final class Admin implements RecipeHost {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, JobSnapshot>> watchJobs() {
-        return ScheduledJob.watchAll(context);
+        Key root = RecipeRoots.JOBS;
+        return CachingWatcher.start(
+                context,
+                "all scheduled jobs",
+                root.toString(),
+                root,
+                Projection.byName(root, entry -> new JobProjection()));
     }
 
     /**
@@ -407,7 +410,9 @@ public final class Admin implements RecipeHost {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, GroupSnapshot>> watchGroups() {
-        return Membership.watchAll(context);
+        Key root = RecipeRoots.GROUPS;
+        return CachingWatcher.start(
+                context, "all groups", root.toString(), root, Projection.byName(root, Membership::projection));
     }
 
     /**

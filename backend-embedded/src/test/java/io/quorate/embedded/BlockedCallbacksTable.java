@@ -16,11 +16,11 @@ import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
-import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
 import io.quorate.lock.DistributedLock;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.shard.ShardOwner;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.DistributedAtomicLong;
@@ -115,7 +115,7 @@ final class BlockedCallbacksTable {
                 }),
                 new Row("Candidate.onFailed", user -> {
                     user.other.commit(Commit.builder()
-                            .createOwned(Candidate.ROOT.child(user.name), Bytes.EMPTY)
+                            .createOwned(RecipeRoots.LEADERS.child(user.name), Bytes.EMPTY)
                             .build());
                     latch(user).onFailed(user::returning);
                 }),

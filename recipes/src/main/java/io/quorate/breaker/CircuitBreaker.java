@@ -6,7 +6,6 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.ForAuthors;
 import io.quorate.Incubating;
 import io.quorate.InvalidKeyException;
-import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
@@ -56,10 +55,6 @@ import org.jspecify.annotations.Nullable;
  * different options, for example during a deployment; each applies only its own. Safe for use by many threads.
  */
 public interface CircuitBreaker {
-
-    /** The key above the entries of all circuit breakers. */
-    @ForAuthors
-    Key ROOT = Key.of("/breakers");
 
     /**
      * Returns the client's circuit breaker of a name. If the client has none, starts one with the given options.

@@ -8,7 +8,6 @@ import io.quorate.CommitFailedException;
 import io.quorate.ForAuthors;
 import io.quorate.Incubating;
 import io.quorate.InvalidKeyException;
-import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
 import io.quorate.SessionId;
@@ -43,10 +42,6 @@ import java.util.stream.Collectors;
  * throw {@link IllegalStateException} there. Futures complete on the callback executor of the client.
  */
 public interface ConfigPublisher {
-
-    /** The key above the heads of all configurations. */
-    @ForAuthors
-    Key ROOT = Key.of("/config");
 
     /**
      * Returns a publisher of the configuration of a name. It needs no closing.

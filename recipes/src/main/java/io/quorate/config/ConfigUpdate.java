@@ -3,25 +3,18 @@ package io.quorate.config;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
-import io.quorate.ForAuthors;
 import io.quorate.Incubating;
-import io.quorate.internal.KeySpelling;
+import io.quorate.config.UpdateParts.Base;
 import io.quorate.internal.PlainText;
 import io.quorate.internal.Printable;
 import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -38,98 +31,21 @@ import java.util.function.Consumer;
  */
 public final class ConfigUpdate {
 
-    /** The number of revisions that the history keeps, unless an update {@linkplain #keepHistory sets} another one. */
-    @ForAuthors
-    public static final int DEFAULT_HISTORY = 20;
-
     private static final int MAX_HISTORY = 1000;
     private static final int MAX_AUTHOR = 128;
     private static final int MAX_COMMENT = 1024;
 
     private static final Duration MAX_CHECK_TIMEOUT = Duration.ofHours(1);
 
-    /** The content that the changes of an update apply to. */
-    @ForAuthors
-    public enum Base {
-        /** The published revision. */
-        PUBLISHED,
-        /** No entries, so that the update replaces all. */
-        NOTHING,
-        /** A revision in the history, for a rollback. */
-        HISTORY,
-        /** The running canary, for a promotion. */
-        CANARY
-    }
+    private final UpdateParts parts;
 
-    /**
-     * The settings of an update that only its publisher reads. The methods that set them describe them.
-     *
-     * @param baseRevision the revision of a rollback or a promotion
-     * @param canarySize counts only if there are no {@code canaryNames}. Without both, the update is for all instances
-     */
-    @ForAuthors
-    public record Options(
-            Base base,
-            long baseRevision,
-            boolean isForced,
-            boolean requiresAnswer,
-            Optional<Duration> checkTimeout,
-            Set<String> laterKeys,
-            List<String> canaryNames,
-            Optional<Rollout.Stage> canarySize,
-            OptionalInt historyLimit) {
-        @Override
-        public String toString() {
-            return Printable.describe(this);
-        }
-    }
-
-    /** The parts of an update. They change only before an update receives them. */
-    private static final class Parts {
-        Map<String, Optional<Bytes>> changes = new LinkedHashMap<>();
-        Set<String> mayBeMissing = new TreeSet<>();
-        Base base = Base.PUBLISHED;
-        long baseRevision;
-        OptionalLong expectedRevision = OptionalLong.empty();
-        String author = "";
-        String comment = "";
-        boolean isForced;
-        boolean requiresAnswer;
-        Optional<Duration> checkTimeout = Optional.empty();
-        Set<String> laterKeys = new TreeSet<>();
-        List<String> canaryNames = List.of();
-        Optional<Rollout.Stage> canarySize = Optional.empty();
-        OptionalInt historyLimit = OptionalInt.empty();
-
-        Parts copy() {
-            Parts copy = new Parts();
-            copy.changes.putAll(changes);
-            copy.mayBeMissing.addAll(mayBeMissing);
-            copy.base = base;
-            copy.baseRevision = baseRevision;
-            copy.expectedRevision = expectedRevision;
-            copy.author = author;
-            copy.comment = comment;
-            copy.isForced = isForced;
-            copy.requiresAnswer = requiresAnswer;
-            copy.checkTimeout = checkTimeout;
-            copy.laterKeys.addAll(laterKeys);
-            copy.canaryNames = canaryNames;
-            copy.canarySize = canarySize;
-            copy.historyLimit = historyLimit;
-            return copy;
-        }
-    }
-
-    private final Parts parts;
-
-    private ConfigUpdate(Parts parts) {
+    private ConfigUpdate(UpdateParts parts) {
         this.parts = parts;
     }
 
     /** Returns an empty update, on which to call {@link #set(String, String) set} or {@link #remove}. */
     public static ConfigUpdate create() {
-        return new ConfigUpdate(new Parts());
+        return new ConfigUpdate(new UpdateParts());
     }
 
     /**
@@ -198,7 +114,7 @@ public final class ConfigUpdate {
      * {@link InvalidConfigException}.
      */
     public ConfigUpdate remove(String key) {
-        return sets(key) ? removeIfPresent(key) : with(key, Optional.empty());
+        return parts.sets(key) ? removeIfPresent(key) : with(key, Optional.empty());
     }
 
     /** Returns this update with one key to remove. It need not exist, unless it does in another spelling. */
@@ -298,7 +214,7 @@ public final class ConfigUpdate {
     public ConfigUpdate asCanaryForPercent(int percent) {
         return with(next -> {
             next.canaryNames = List.of();
-            next.canarySize = Optional.of(new Rollout.Stage(percent, true));
+            next.canarySize = Optional.of(new RolloutPlan.Stage(percent, true));
         });
     }
 
@@ -312,89 +228,8 @@ public final class ConfigUpdate {
         return with(next -> next.historyLimit = OptionalInt.of(revisions));
     }
 
-    /** Returns the keys to set, each with its value, and the keys to remove, each with none. */
-    @ForAuthors
-    public Map<String, Optional<Bytes>> changes() {
-        return Collections.unmodifiableMap(parts.changes);
-    }
-
-    /** Returns the revision that must be current; empty for any. */
-    @ForAuthors
-    public OptionalLong expectedRevision() {
-        return parts.expectedRevision;
-    }
-
-    /** Returns the author; empty if none was given. */
-    @ForAuthors
-    public String author() {
-        return parts.author;
-    }
-
-    /** Returns the comment; empty if none was given. */
-    @ForAuthors
-    public String comment() {
-        return parts.comment;
-    }
-
-    /** Returns the remaining settings. */
-    @ForAuthors
-    public Options options() {
-        return new Options(
-                parts.base,
-                parts.baseRevision,
-                parts.isForced,
-                parts.requiresAnswer,
-                parts.checkTimeout,
-                Collections.unmodifiableSet(parts.laterKeys),
-                parts.canaryNames,
-                parts.canarySize,
-                parts.historyLimit);
-    }
-
-    /**
-     * Returns the configuration after this update.
-     *
-     * @param current the published entries; for a rollback or a promotion, those of its revision
-     * @throws InvalidConfigException if a key to remove is missing, or the update changes a key in two spellings
-     */
-    @ForAuthors
-    public ConfigEntries applyTo(ConfigEntries current) {
-        Map<String, Bytes> result = parts.base == Base.NOTHING ? new TreeMap<>() : new TreeMap<>(current.asMap());
-        Map<List<String>, String> spellings = new HashMap<>();
-        result.keySet().forEach(key -> spellings.put(KeySpelling.segments(key), key));
-        parts.changes.forEach((key, value) -> {
-            List<String> path = KeySpelling.segments(key);
-            // The keys of a whole configuration stay exactly as they are given.
-            boolean isExact = result.containsKey(key) || (parts.base == Base.NOTHING && value.isPresent());
-            String stored = isExact ? key : spellings.getOrDefault(path, key);
-            if (!stored.equals(key) && parts.base != Base.NOTHING && sets(stored)) {
-                throw new InvalidConfigException("'" + stored + "' and '" + key + "' are one key; change it once");
-            }
-            boolean existed = result.remove(stored) != null;
-            if (value.isPresent()) {
-                result.put(key, value.get());
-                spellings.put(path, key);
-            } else if (!existed) {
-                refuseRemoval(key, result.keySet());
-            }
-        });
-        return ConfigEntries.of(result);
-    }
-
-    private boolean sets(String key) {
-        return parts.changes.getOrDefault(key, Optional.empty()).isPresent();
-    }
-
-    private void refuseRemoval(String key, Set<String> keys) {
-        List<String> path = KeySpelling.relaxedPath(key);
-        Optional<String> alike = keys.stream()
-                .filter(other -> KeySpelling.relaxedPath(other).equals(path))
-                .findFirst();
-        if (alike.isPresent() || !parts.mayBeMissing.contains(key)) {
-            throw new InvalidConfigException("there is no key '" + key + "' to remove"
-                    + alike.map(other -> "; if you mean '" + other + "', spell it so")
-                            .orElse(""));
-        }
+    UpdateParts parts() {
+        return parts;
     }
 
     private ConfigUpdate with(String key, Optional<Bytes> value) {
@@ -405,8 +240,8 @@ public final class ConfigUpdate {
         });
     }
 
-    private ConfigUpdate with(Consumer<Parts> change) {
-        Parts next = parts.copy();
+    private ConfigUpdate with(Consumer<UpdateParts> change) {
+        UpdateParts next = parts.copy();
         change.accept(next);
         return new ConfigUpdate(next);
     }

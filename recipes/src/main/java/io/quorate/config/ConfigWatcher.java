@@ -15,6 +15,7 @@ import io.quorate.config.watching.LiveConfig;
 import io.quorate.internal.Printable;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.kit.Bounds;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -176,7 +177,7 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
 
         private Builder(String name, ConfigCodec<T> codec) {
             this.name = requireNonNull(name, "name");
-            RecipeKeys.of(ConfigPublisher.ROOT, name);
+            RecipeKeys.of(RecipeRoots.CONFIGS, name);
             this.codec = requireNonNull(codec, "codec");
         }
 

@@ -3,8 +3,8 @@ package io.quorate.config;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.ForAuthors;
 import io.quorate.Incubating;
+import io.quorate.config.RolloutPlan.Stage;
 import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,40 +87,7 @@ public final class Rollout {
         return new Rollout(stages, bake, applyTimeout, requireNonNull(listener, "listener"));
     }
 
-    /** Returns the stages in their order. */
-    @ForAuthors
-    public List<Stage> stages() {
-        return stages;
-    }
-
-    /** Returns the value of {@link #bake}. */
-    @ForAuthors
-    public Duration bakeTime() {
-        return bake;
-    }
-
-    /** Returns the value of {@link #applyWithin}. */
-    @ForAuthors
-    public Duration applyTimeout() {
-        return applyTimeout;
-    }
-
-    /** Returns the value of {@link #onProgress}. */
-    @ForAuthors
-    public Consumer<String> progress() {
-        return progress;
-    }
-
-    /** The size of a canary: a number of instances, or a percentage of them. */
-    @ForAuthors
-    public record Stage(int amount, boolean isPercent) {
-
-        /** Checks the range. */
-        public Stage {
-            if (amount < 1 || (isPercent && amount > 100)) {
-                throw new IllegalArgumentException("a canary needs at least 1 instance, or between 1 and 100 percent,"
-                        + " but this one has " + amount + (isPercent ? " percent" : ""));
-            }
-        }
+    RolloutPlan plan() {
+        return new RolloutPlan(stages, bake, applyTimeout, progress);
     }
 }

@@ -13,9 +13,9 @@ import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHandle;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.RecipeState;
 import java.util.OptionalLong;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -27,10 +27,6 @@ import java.util.concurrent.CompletableFuture;
  * ends. Safe for use by many threads.
  */
 public interface Membership extends RecipeHandle {
-
-    /** The key above all groups. */
-    @ForAuthors
-    Key ROOT = Key.of("/groups");
 
     /** The most bytes of data that a member can have. */
     int MAX_DATA_BYTES = 4096;
@@ -46,19 +42,8 @@ public interface Membership extends RecipeHandle {
      * @throws SessionClosedException if the client is closed
      */
     static Watcher<GroupSnapshot> watch(RecipeHost host, String name) {
-        Key group = RecipeKeys.ofQueue(host, ROOT, name);
+        Key group = RecipeKeys.ofQueue(host, RecipeRoots.GROUPS, name);
         return CachingWatcher.start(host, "group", name, group, projection(group));
-    }
-
-    /**
-     * Watches all groups that have members, by their names. For tools.
-     *
-     * @throws SessionClosedException if the client is closed
-     */
-    @ForAuthors
-    static Watcher<SortedMap<String, GroupSnapshot>> watchAll(RecipeHost host) {
-        return CachingWatcher.start(
-                host, "all groups", ROOT.toString(), ROOT, Projection.byName(ROOT, Membership::projection));
     }
 
     /**
@@ -99,7 +84,7 @@ public interface Membership extends RecipeHandle {
 
         private final String name;
         private Bytes data = Bytes.EMPTY;
-        private Key root = ROOT;
+        private Key root = RecipeRoots.GROUPS;
 
         private Builder(String name) {
             this.name = requireNonNull(name, "name");
@@ -116,7 +101,7 @@ public interface Membership extends RecipeHandle {
         }
 
         /**
-         * Sets the key above the group, for a recipe that is built on one; {@link Membership#ROOT} by default. Watch
+         * Sets the key above the group, for a recipe that is built on one; {@link RecipeRoots#GROUPS} by default. Watch
          * such a group with {@link Membership#projection}.
          */
         @ForAuthors

@@ -6,6 +6,7 @@ import io.quorate.recipe.PersistentTicket;
 import io.quorate.recipe.Recipe;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Ticket;
 import java.util.Optional;
@@ -24,7 +25,7 @@ final class TicketMembership extends Recipe implements Membership {
     private final PersistentTicket ticket;
 
     private TicketMembership(RecipeHost host, Key root, String name, Bytes data) {
-        super(host, "membership in " + (root.equals(ROOT) ? "group" : root), name);
+        super(host, "membership in " + (root.equals(RecipeRoots.GROUPS) ? "group" : root), name);
         Key queue = RecipeKeys.ofQueue(context(), root, name);
         this.ticket = new PersistentTicket(context(), serialExecutor(), toString(), queue, LABEL, note(data), () -> {});
     }

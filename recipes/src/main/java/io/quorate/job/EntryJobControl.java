@@ -12,6 +12,7 @@ import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.Update;
 import io.quorate.recipe.UserCode;
 import io.quorate.spi.Read;
@@ -62,7 +63,7 @@ final class EntryJobControl implements JobControl {
             BooleanSupplier mayCreateEntry) {
         this.context = context;
         this.name = name;
-        this.key = RecipeKeys.of(ScheduledJob.ROOT, name);
+        this.key = RecipeKeys.of(RecipeRoots.JOBS, name);
         this.clock = clock;
         this.ensureOpen = ensureOpen;
         this.mayCreateEntry = mayCreateEntry;
@@ -71,7 +72,7 @@ final class EntryJobControl implements JobControl {
     /** Returns the control for a caller that knows only the name, and may have misspelt it. */
     static JobControl byName(RecipeContext context, String name) {
         context.ensureNotClosing();
-        Key key = RecipeKeys.of(ScheduledJob.ROOT, name);
+        Key key = RecipeKeys.of(RecipeRoots.JOBS, name);
         StartedJobs started = StartedJobs.of(context);
         return new EntryJobControl(
                 context, name, context.clock(), context::ensureNotClosing, () -> started.contains(key));

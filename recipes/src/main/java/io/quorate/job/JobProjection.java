@@ -1,5 +1,6 @@
 package io.quorate.job;
 
+import io.quorate.ForAuthors;
 import io.quorate.recipe.Projection;
 import io.quorate.spi.WatchBatch;
 import java.util.List;
@@ -9,12 +10,16 @@ import java.util.Optional;
  * Computes the {@link JobSnapshot} that a watcher of a job shows, from the job's stored entry. If the entry cannot be
  * read, the last snapshot remains.
  */
-final class JobProjection implements Projection<JobSnapshot> {
+@ForAuthors
+public final class JobProjection implements Projection<JobSnapshot> {
 
     static final JobSnapshot NOTHING =
             new JobSnapshot(0, Optional.empty(), Optional.empty(), List.of(), Optional.empty());
 
     private JobSnapshot latest = NOTHING;
+
+    /** Creates a projection for the entry of one job. */
+    public JobProjection() {}
 
     @Override
     public JobSnapshot empty() {

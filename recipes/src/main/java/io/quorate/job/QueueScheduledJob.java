@@ -8,6 +8,7 @@ import io.quorate.leader.Leadership;
 import io.quorate.recipe.Recipe;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.RecipeState;
 import java.time.Duration;
 import java.util.Collections;
@@ -51,11 +52,11 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
     QueueScheduledJob(RecipeContext context, String name, Schedule schedule, JobTask task, JobSettings settings) {
         super(context, KIND, name);
         context.ensureNotClosing();
-        Key queue = RecipeKeys.ofQueue(context, QUEUES, name);
+        Key queue = RecipeKeys.ofQueue(context, RecipeRoots.JOB_QUEUES, name);
         DeployedSchedule deployed = new DeployedSchedule(schedule);
         // This is the job's serial executor.
         Executor executor = callbacks();
-        JobEntry entry = new JobEntry(name, RecipeKeys.of(ROOT, name), context, settings, executor);
+        JobEntry entry = new JobEntry(name, RecipeKeys.of(RecipeRoots.JOBS, name), context, settings, executor);
         DueTimes dueTimes = new DueTimes(deployed, settings);
         this.job = new Job(
                 name,

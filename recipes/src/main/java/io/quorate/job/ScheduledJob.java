@@ -3,10 +3,8 @@ package io.quorate.job;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.ForAuthors;
 import io.quorate.Incubating;
 import io.quorate.InvalidKeyException;
-import io.quorate.Key;
 import io.quorate.SessionClosedException;
 import io.quorate.Watcher;
 import io.quorate.internal.Durations;
@@ -15,14 +13,13 @@ import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.LeaseTask;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.CompetingRecipe;
-import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.RecipeState;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -44,14 +41,6 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ScheduledJob extends CompetingRecipe, JobControl {
 
-    /** The key above the entries of all jobs, which hold their due times and runs. */
-    @ForAuthors
-    Key ROOT = Key.of("/jobs/entries");
-
-    /** The key above the queues in which the instances of all jobs wait. */
-    @ForAuthors
-    Key QUEUES = Key.of("/jobs/queues");
-
     /**
      * Returns a builder for a job. All jobs of one name on the same backend and namespace work together.
      *
@@ -68,22 +57,8 @@ public interface ScheduledJob extends CompetingRecipe, JobControl {
      */
     @Incubating
     static Watcher<JobSnapshot> watch(RecipeHost host, String name) {
-        return CachingWatcher.start(host, "scheduled job", name, RecipeKeys.of(ROOT, name), new JobProjection());
-    }
-
-    /**
-     * Watches all jobs by their names, for tools.
-     *
-     * @throws SessionClosedException if the client is closed
-     */
-    @ForAuthors
-    static Watcher<SortedMap<String, JobSnapshot>> watchAll(RecipeHost host) {
         return CachingWatcher.start(
-                host,
-                "all scheduled jobs",
-                ROOT.toString(),
-                ROOT,
-                Projection.byName(ROOT, entry -> new JobProjection()));
+                host, "scheduled job", name, RecipeKeys.of(RecipeRoots.JOBS, name), new JobProjection());
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.quorate.leader;
 
-import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
@@ -13,6 +12,7 @@ import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.CompetingRecipe;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.RecipeState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,10 +34,6 @@ import java.util.function.Consumer;
  */
 public interface Candidate extends CompetingRecipe {
 
-    /** The key above the queues of all latches and elections. */
-    @ForAuthors
-    Key ROOT = Key.of("/leaders");
-
     /**
      * Watches the leader without being a candidate. The first candidate in the queue leads, or is about to. Use the
      * answer for display and for requests to the leader; it proves nothing.
@@ -45,7 +41,7 @@ public interface Candidate extends CompetingRecipe {
      * @throws SessionClosedException if the client is closed
      */
     static Watcher<Optional<Contender>> watchLeader(RecipeHost host, String name) {
-        Key queue = RecipeKeys.ofQueue(host, ROOT, name);
+        Key queue = RecipeKeys.ofQueue(host, RecipeRoots.LEADERS, name);
         return CachingWatcher.start(host, "leadership", name, queue, new LeaderProjection(queue));
     }
 

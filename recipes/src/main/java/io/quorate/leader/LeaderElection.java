@@ -13,6 +13,7 @@ import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LeaseTask;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.RecipeState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -198,7 +199,7 @@ public interface LeaderElection extends Candidate {
          * Makes the election a part of another recipe, which builds it on {@link RecipeContext#forParts()}.
          *
          * @param kind the kind of that recipe for messages, such as {@code scheduled job}
-         * @param queue the key of the queue, in place of the one below {@link Candidate#ROOT}
+         * @param queue the key of the queue, in place of the one below {@link RecipeRoots#LEADERS}
          */
         @ForAuthors
         public Builder partOf(String kind, Key queue) {

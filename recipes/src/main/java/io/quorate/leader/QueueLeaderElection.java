@@ -14,6 +14,7 @@ import io.quorate.recipe.Backoff;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.RecipeState;
 import io.quorate.recipe.Timer;
 import io.quorate.recipe.UserCode;
@@ -111,7 +112,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
                 context,
                 builder.kind,
                 builder.name,
-                builder.queue != null ? builder.queue : RecipeKeys.ofQueue(context, ROOT, builder.name),
+                builder.queue != null ? builder.queue : RecipeKeys.ofQueue(context, RecipeRoots.LEADERS, builder.name),
                 builder.settings);
         this.task = builder.task;
         this.asyncTask = builder.asyncTask;

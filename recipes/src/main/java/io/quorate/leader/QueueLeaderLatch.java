@@ -9,6 +9,7 @@ import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.TicketLease;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.RecipeState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
     private volatile boolean isClosedByUser;
 
     QueueLeaderLatch(RecipeContext context, String name, CandidateSettings settings) {
-        super(context, "leader latch", name, RecipeKeys.ofQueue(context, ROOT, name), settings);
+        super(context, "leader latch", name, RecipeKeys.ofQueue(context, RecipeRoots.LEADERS, name), settings);
     }
 
     @Override

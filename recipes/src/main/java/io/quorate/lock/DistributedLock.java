@@ -2,20 +2,13 @@ package io.quorate.lock;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.ForAuthors;
-import io.quorate.Key;
-import io.quorate.Watcher;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Contended;
-import io.quorate.lease.GrantRule;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
-import io.quorate.lease.QueueView;
-import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.RecipeHost;
 import java.util.Collection;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.concurrent.locks.Lock;
 
 /**
@@ -26,10 +19,6 @@ import java.util.concurrent.locks.Lock;
  * {@link #run}, {@link #call} and {@link #asJavaLock()} are re-entrant, and {@link #acquire()} is not.
  */
 public interface DistributedLock extends Acquirable<LockLease>, Contended {
-
-    /** The key above the queues of all locks. */
-    @ForAuthors
-    Key ROOT = Key.of("/locks");
 
     /** Returns a builder of the lock of a name. All clients on the same backend and namespace share it. */
     static Builder builder(String name) {
@@ -43,12 +32,6 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
      */
     static MultiBuilder multiBuilder(Collection<String> names) {
         return new MultiBuilder(names);
-    }
-
-    /** Watches the holders and waiters of all locks, by their names. For tools. */
-    @ForAuthors
-    static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host) {
-        return WaitQueue.watchAll(host, ROOT, GrantRule.FIRST_ONLY);
     }
 
     /**

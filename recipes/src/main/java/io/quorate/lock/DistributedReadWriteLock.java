@@ -4,17 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.ForAuthors;
 import io.quorate.Guard;
-import io.quorate.Key;
 import io.quorate.TimeoutExceededException;
-import io.quorate.Watcher;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Contended;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
-import io.quorate.lease.QueueView;
-import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.RecipeHost;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -40,19 +35,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface DistributedReadWriteLock extends Contended {
 
-    /** The key above the queues of all read-write locks. */
-    @ForAuthors
-    Key ROOT = Key.of("/read-write-locks");
-
     /** Returns a builder of the read-write lock of a name. All clients on the same backend and namespace share it. */
     static Builder builder(String name) {
         return new Builder(name);
-    }
-
-    /** Watches the holders and waiters of all read-write locks, by their names. For tools. */
-    @ForAuthors
-    static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host) {
-        return WaitQueue.watchAll(host, ROOT, new ReadWriteRule());
     }
 
     /** Returns the side for readers, which excludes writers. */

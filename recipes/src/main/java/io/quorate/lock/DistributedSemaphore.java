@@ -2,20 +2,13 @@ package io.quorate.lock;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.ForAuthors;
-import io.quorate.Key;
 import io.quorate.TimeoutExceededException;
-import io.quorate.Watcher;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Contended;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
-import io.quorate.lease.QueueView;
-import io.quorate.lease.WaitQueue;
-import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.RecipeHost;
 import java.util.OptionalInt;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -48,14 +41,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
 
-    /** The key above the queues of all semaphores. */
-    @ForAuthors
-    Key ROOT = Key.of("/semaphores/queues");
-
-    /** The key above the overrides of all semaphores. */
-    @ForAuthors
-    Key PERMITS_ROOT = Key.of("/semaphores/permits");
-
     /**
      * Returns a builder of the semaphore of a name. All clients on the same backend and namespace share it.
      *
@@ -64,19 +49,6 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
      */
     static Builder builder(String name, int permits) {
         return new Builder(name, permits);
-    }
-
-    /** Watches the holders and waiters of all semaphores, by their names. For tools. */
-    @ForAuthors
-    static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host) {
-        return WaitQueue.watchAll(host, ROOT, PERMITS_ROOT, new SemaphoreRule());
-    }
-
-    /** Watches the permits of all semaphores that have an override, by their names. For tools. */
-    @ForAuthors
-    static Watcher<SortedMap<String, Integer>> watchOverrides(RecipeHost host) {
-        return CachingWatcher.start(
-                host, "overrides below", PERMITS_ROOT.toString(), PERMITS_ROOT, new OverridesProjection());
     }
 
     /**

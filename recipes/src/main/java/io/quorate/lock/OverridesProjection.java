@@ -1,6 +1,6 @@
 package io.quorate.lock;
 
-import static io.quorate.lock.DistributedSemaphore.PERMITS_ROOT;
+import static io.quorate.recipe.RecipeRoots.SEMAPHORE_PERMITS;
 
 import io.quorate.Key;
 import io.quorate.recipe.Projection;
@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Computes the state of {@link DistributedSemaphore#watchOverrides} from the batches of a watch. */
+/** Computes the state of {@link LockWatchers#permitOverrides} from the batches of a watch. */
 final class OverridesProjection implements Projection<SortedMap<String, Integer>> {
 
     private SortedMap<String, Integer> latest = empty();
@@ -40,6 +40,6 @@ final class OverridesProjection implements Projection<SortedMap<String, Integer>
     }
 
     private static Optional<String> nameOf(Key key) {
-        return key.equals(PERMITS_ROOT) ? Optional.empty() : RecipeKeys.nameOf(PERMITS_ROOT, key);
+        return key.equals(SEMAPHORE_PERMITS) ? Optional.empty() : RecipeKeys.nameOf(SEMAPHORE_PERMITS, key);
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +24,7 @@ final class QueueLock extends WaitQueue implements DistributedLock {
 
     QueueLock(RecipeContext context, String name, SuspensionPolicy policy) {
         super(
-                WaitQueue.builder(name, RecipeKeys.ofAnyName(context, ROOT, name))
+                WaitQueue.builder(name, RecipeKeys.ofAnyName(context, RecipeRoots.LOCKS, name))
                         .description("lock '" + name + "'")
                         .reentrant()
                         .suspensionPolicy(policy),
@@ -33,7 +34,7 @@ final class QueueLock extends WaitQueue implements DistributedLock {
     /** Returns several locks as one, whose tickets one commit takes. */
     static Acquirable<LockLease> all(RecipeContext context, Collection<String> names, SuspensionPolicy policy) {
         SortedMap<String, Key> queues = new TreeMap<>();
-        names.forEach(name -> queues.put(name, RecipeKeys.ofAnyName(context, ROOT, name)));
+        names.forEach(name -> queues.put(name, RecipeKeys.ofAnyName(context, RecipeRoots.LOCKS, name)));
         if (queues.isEmpty() || new HashSet<>(queues.values()).size() != names.size()) {
             throw new IllegalArgumentException(
                     printable("a multi-lock needs at least one name and no duplicates, but got " + names));

@@ -6,6 +6,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 
 /**
  * Implements {@link DistributedReadWriteLock}. Readers and writers wait in the same {@link WaitQueue} under different
@@ -18,7 +19,7 @@ final class QueueReadWriteLock extends WaitQueue implements DistributedReadWrite
 
     QueueReadWriteLock(RecipeContext context, String name, SuspensionPolicy policy) {
         super(
-                WaitQueue.builder(name, RecipeKeys.ofAnyName(context, ROOT, name))
+                WaitQueue.builder(name, RecipeKeys.ofAnyName(context, RecipeRoots.READ_WRITE_LOCKS, name))
                         .description(describe(name))
                         .rule(new ReadWriteRule())
                         .label(ReadWriteRule.WRITE)

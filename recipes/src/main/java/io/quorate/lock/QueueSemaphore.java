@@ -14,6 +14,7 @@ import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.Update;
 import io.quorate.spi.Read;
 import java.util.Optional;
@@ -35,7 +36,7 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
     QueueSemaphore(RecipeContext context, String name, int permits, SuspensionPolicy policy) {
         super(
-                WaitQueue.builder(name, RecipeKeys.ofAnyName(context, ROOT, name))
+                WaitQueue.builder(name, RecipeKeys.ofAnyName(context, RecipeRoots.SEMAPHORES, name))
                         .description(describe(name))
                         .rule(new SemaphoreRule())
                         .label(SemaphoreRule.label(1, permits))
@@ -48,7 +49,10 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
     }
 
     private static Key permitsKey(RecipeContext context, String name) {
-        return RecipeKeys.moved(RecipeKeys.ofAnyName(context, ROOT, name), ROOT, PERMITS_ROOT);
+        return RecipeKeys.moved(
+                RecipeKeys.ofAnyName(context, RecipeRoots.SEMAPHORES, name),
+                RecipeRoots.SEMAPHORES,
+                RecipeRoots.SEMAPHORE_PERMITS);
     }
 
     private static String describe(String name) {

@@ -1,8 +1,6 @@
 package io.quorate.value;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.ForAuthors;
-import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
@@ -21,10 +19,6 @@ import java.util.function.UnaryOperator;
  * @param <T> an immutable type
  */
 public interface AtomicValue<T> {
-
-    /** The key above all atomic values. */
-    @ForAuthors
-    Key ROOT = Key.of("/atomic-values");
 
     /**
      * Returns the value of the given name, which all clients on the same backend and namespace share.

@@ -1,8 +1,6 @@
 package io.quorate.value;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.ForAuthors;
-import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
@@ -16,10 +14,6 @@ import java.util.concurrent.CompletableFuture;
  * client are merged into the next commit, so that many threads can add at the same time.
  */
 public interface DistributedAtomicLong extends AtomicValue<Long> {
-
-    /** The key above all numbers. */
-    @ForAuthors
-    Key ROOT = Key.of("/atomic-longs");
 
     /**
      * Returns the number of the given name, which all clients on the same backend and namespace share.

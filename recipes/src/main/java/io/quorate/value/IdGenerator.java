@@ -1,8 +1,6 @@
 package io.quorate.value;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.ForAuthors;
-import io.quorate.Key;
 import io.quorate.SessionClosedException;
 import io.quorate.recipe.RecipeHost;
 import java.util.concurrent.CompletableFuture;
@@ -22,16 +20,6 @@ public interface IdGenerator {
 
     /** How many ids one commit reserves. */
     int BLOCK_SIZE = 1024;
-
-    /** The key above the entries of all generators. Each entry stores the generator's floor, in blocks. */
-    @ForAuthors
-    Key ROOT = Key.of("/ids");
-
-    /**
-     * The key above a copy of each floor. It is outside {@link #ROOT}, so a floor survives the deletion of one tree.
-     */
-    @ForAuthors
-    Key FLOORS_ROOT = Key.of("/id-floors");
 
     /**
      * Returns a generator whose ids are all above a floor. The backend keeps the highest floor that any client has

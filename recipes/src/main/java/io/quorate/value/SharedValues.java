@@ -4,6 +4,7 @@ import io.quorate.Key;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 
 /**
  * Creates the atomic values, atomic longs and id generators of one client. While a long or a generator is in use, all
@@ -35,24 +36,23 @@ final class SharedValues {
     }
 
     DistributedAtomicLong atomicLong(String name) {
-        Key key = RecipeKeys.of(DistributedAtomicLong.ROOT, name);
+        Key key = RecipeKeys.of(RecipeRoots.ATOMIC_LONGS, name);
         return longs.get(key, () -> new StoredLong(context, name, key));
     }
 
     <T> AtomicValue<T> atomicValue(String name, ValueCodec<T> codec, T initial) {
-        return new StoredValue<>(context, "atomic value", name, RecipeKeys.of(AtomicValue.ROOT, name), codec, initial);
+        return new StoredValue<>(
+                context, "atomic value", name, RecipeKeys.of(RecipeRoots.ATOMIC_VALUES, name), codec, initial);
     }
 
     IdGenerator idGenerator(String name, long floor) {
         if (floor < 0 || floor > MAX_FLOOR) {
             throw new IllegalArgumentException("the floor of ids must be 0 to " + MAX_FLOOR + ", but is " + floor);
         }
-        Key key = RecipeKeys.of(IdGenerator.ROOT, name);
+        Key key = RecipeKeys.of(RecipeRoots.IDS, name);
         return generators.get(
                 new GeneratorId(key, floor),
                 () -> new ReservedIds(
-                        context,
-                        name,
-                        new IdBlocks(context, key, RecipeKeys.of(IdGenerator.FLOORS_ROOT, name), floor)));
+                        context, name, new IdBlocks(context, key, RecipeKeys.of(RecipeRoots.ID_FLOORS, name), floor)));
     }
 }

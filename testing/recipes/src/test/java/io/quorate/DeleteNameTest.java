@@ -11,6 +11,7 @@ import io.quorate.job.ScheduledJob;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.recipe.ModelClients;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.shard.ShardOwner;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
@@ -96,7 +97,7 @@ final class DeleteNameTest extends ModelClients {
     void holderThatEntersTheEmptyQueueKeepsThePermits() {
         Quorate holder = open("holder");
         await(holder.commitAsync(Commit.builder()
-                .create(DistributedSemaphore.ROOT.child(NAME), null)
+                .create(RecipeRoots.SEMAPHORES.child(NAME), null)
                 .build()));
         await(holder.semaphore(NAME, 1).setPermitsAsync(3));
 

@@ -10,6 +10,7 @@ import io.quorate.Quorate;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.job.testing.ManualClock;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.support.Gate;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,15 +85,15 @@ class JobRoundTripsTest {
     private static void delayRelease(ZooKeeperProxy proxy, ZooKeeperProxy proxyOfNext) {
         CompletableFuture<Frame> read = new CompletableFuture<>();
         proxyOfNext.observeRequests(request -> {
-            if (namesKeyBelow(request, ScheduledJob.ROOT)) {
+            if (namesKeyBelow(request, RecipeRoots.JOBS)) {
                 read.complete(request);
             }
         });
         AtomicBoolean isRecorded = new AtomicBoolean();
         proxy.observeRequests(request -> {
-            if (namesKeyBelow(request, ScheduledJob.ROOT)) {
+            if (namesKeyBelow(request, RecipeRoots.JOBS)) {
                 isRecorded.set(true);
-            } else if (isRecorded.get() && namesKeyBelow(request, ScheduledJob.QUEUES)) {
+            } else if (isRecorded.get() && namesKeyBelow(request, RecipeRoots.JOB_QUEUES)) {
                 await().until(read::isDone);
                 proxyOfNext.awaitQuiet();
             }

@@ -10,6 +10,7 @@ import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.Ticker;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -118,10 +119,10 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     /** A lock can have any name, but an atomic value cannot. */
     private String reservationName(String lockName) {
         try {
-            RecipeKeys.ofQueue(quorate, DistributedLock.ROOT, lockName);
+            RecipeKeys.ofQueue(quorate, RecipeRoots.LOCKS, lockName);
             return lockName;
         } catch (InvalidKeyException e) {
-            String escaped = RecipeKeys.ofAnyName(quorate.context(), DistributedLock.ROOT, lockName)
+            String escaped = RecipeKeys.ofAnyName(quorate.context(), RecipeRoots.LOCKS, lockName)
                     .name();
             return "shedlock-" + UUID.nameUUIDFromBytes(escaped.getBytes(StandardCharsets.UTF_8));
         }

@@ -16,6 +16,7 @@ import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.internal.Printable;
 import io.quorate.recipe.Listeners;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
@@ -212,7 +213,7 @@ final class BackendCircuit {
             circuit.end(trial, Outcome.SUCCESS);
         } else {
             tickAt(ticker.nanos() + options.circuit().probeTimeout().toNanos());
-            ask(() -> reader.get(CircuitBreaker.ROOT, Read.LATEST), (entry, failure) -> {
+            ask(() -> reader.get(RecipeRoots.BREAKERS, Read.LATEST), (entry, failure) -> {
                 // If the session has ended, the circuit stays half-open and the next tick probes again.
                 Outcome outcome = BackendHealth.outcome(failure);
                 finding = outcome == Outcome.FAILURE ? "a read failed: " + failure : null;

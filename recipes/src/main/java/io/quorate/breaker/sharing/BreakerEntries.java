@@ -7,6 +7,7 @@ import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.internal.Durations;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.WatchBatch;
 import java.time.Duration;
 import java.util.Collection;
@@ -63,7 +64,7 @@ final class BreakerEntries {
      * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
      */
     static Key rootOf(String name) {
-        Key root = RecipeKeys.of(CircuitBreaker.ROOT, name);
+        Key root = RecipeKeys.of(RecipeRoots.BREAKERS, name);
         // Fails now if the name leaves no room for the longest key.
         reportKey(root, new SessionId(-1), Integer.MAX_VALUE);
         return root;

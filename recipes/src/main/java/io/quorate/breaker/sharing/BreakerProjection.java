@@ -3,10 +3,10 @@ package io.quorate.breaker.sharing;
 import io.quorate.Key;
 import io.quorate.Watcher;
 import io.quorate.breaker.BreakerSnapshot;
-import io.quorate.breaker.CircuitBreaker;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.WatchBatch;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class BreakerProjection implements Projection<BreakerSnapshot> {
 
     /** Watches the breakers that have recent calls or an override, by their names. Starts no breaker. */
     public static Watcher<SortedMap<String, BreakerSnapshot>> watchAll(RecipeHost host) {
-        Key all = CircuitBreaker.ROOT;
+        Key all = RecipeRoots.BREAKERS;
         return CachingWatcher.start(
                 host, "all circuit breakers", all.toString(), all, Projection.byName(all, BreakerProjection::new));
     }

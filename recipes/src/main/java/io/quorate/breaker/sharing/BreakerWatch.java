@@ -6,13 +6,13 @@ import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
-import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.circuit.CallbackLock;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.ClientResources;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.SessionLoop;
 import io.quorate.recipe.Timer;
 import io.quorate.spi.Session;
@@ -104,7 +104,7 @@ final class BreakerWatch {
         this.timer = new Timer(context, lock::run);
         this.sessions = new SessionLoop(context, lock::run, this::attach, failure -> tickLater());
         ClientResources resources = context.shared(ClientResources.class, ClientResources::withoutThreads);
-        resources.keepEntriesBelow(CircuitBreaker.ROOT.toString());
+        resources.keepEntriesBelow(RecipeRoots.BREAKERS.toString());
         resources.onRelease(() -> lock.run(this::stopWatching));
     }
 
@@ -261,7 +261,7 @@ final class BreakerWatch {
             return;
         }
         try {
-            watch = source.watch(CircuitBreaker.ROOT, Watch.Scope.SUBTREE, new WatchListener() {
+            watch = source.watch(RecipeRoots.BREAKERS, Watch.Scope.SUBTREE, new WatchListener() {
                 @Override
                 public void onBatch(WatchBatch batch) {
                     lock.run(() -> apply(source, batch));
@@ -304,7 +304,7 @@ final class BreakerWatch {
             byRoot.keySet().forEach(root -> changes.put(root, new ArrayList<>()));
         }
         for (WatchBatch.Change change : batch.changes()) {
-            RecipeKeys.rootOf(CircuitBreaker.ROOT, change.key())
+            RecipeKeys.rootOf(RecipeRoots.BREAKERS, change.key())
                     .ifPresent(root -> changes.computeIfAbsent(root, first -> new ArrayList<>())
                             .add(change));
         }

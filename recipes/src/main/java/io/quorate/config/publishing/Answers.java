@@ -6,6 +6,7 @@ import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher.Difference;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.UpdateParts;
 import io.quorate.config.storage.InstanceEntry.Reply;
 import io.quorate.internal.KeySpelling;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ record Answers(List<Reply> replies, List<Instance> silent) {
                     .filter(unknown -> isTypo.computeIfAbsent(
                             unknown.getKey(),
                             key -> isNew(key, base, after)
-                                    && !covers(update.options().laterKeys(), key)
+                                    && !covers(UpdateParts.of(update).laterKeys(), key)
                                     && isUnknownToAll(key)))
                     .map(unknown -> unknown.getKey() + ": " + unknown.getValue());
             Stream<String> untried = answer.restartKeys().stream()
@@ -64,7 +65,7 @@ record Answers(List<Reply> replies, List<Instance> silent) {
         if (answers.isEmpty()) {
             reasons.addAll(possibleRepetitions(update, base, after));
         }
-        if (update.options().requiresAnswer() && answers.isEmpty() && !silent.isEmpty()) {
+        if (UpdateParts.of(update).requiresAnswer() && answers.isEmpty() && !silent.isEmpty()) {
             reasons.add("no instance has checked it in time");
         }
         return new ConfigCheck(
@@ -80,7 +81,7 @@ record Answers(List<Reply> replies, List<Instance> silent) {
     private static List<String> possibleRepetitions(ConfigUpdate update, ConfigEntries base, ConfigEntries after) {
         Map<List<String>, String> kept = new HashMap<>();
         base.keys().stream()
-                .filter(key -> update.options().base() != ConfigUpdate.Base.NOTHING
+                .filter(key -> UpdateParts.of(update).base() != UpdateParts.Base.NOTHING
                         && after.keys().contains(key))
                 .forEach(key -> kept.put(KeySpelling.relaxedPath(key), key));
         return after.keys().stream()

@@ -3,7 +3,7 @@ package io.quorate.config.publishing;
 import io.quorate.SessionId;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.config.Rollout;
+import io.quorate.config.RolloutPlan;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -71,7 +71,7 @@ sealed interface CanaryTarget {
      * parts of the change, such as different keys. Each part gets at least one of its users, or the percentage of them.
      * The canary keeps the instances that it has.
      */
-    record Share(Rollout.Stage size) implements CanaryTarget {
+    record Share(RolloutPlan.Stage size) implements CanaryTarget {
 
         @Override
         public List<SessionId> choose(List<Instance> running, Witnesses witnesses, List<SessionId> before) {

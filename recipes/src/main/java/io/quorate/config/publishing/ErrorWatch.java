@@ -5,7 +5,7 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.config.ConfigPublisher.Evidence;
-import io.quorate.config.Rollout;
+import io.quorate.config.RolloutPlan;
 import io.quorate.config.storage.InstanceEntry;
 import io.quorate.config.storage.RequestReport;
 import io.quorate.config.storage.Tally;
@@ -79,7 +79,12 @@ final class ErrorWatch {
      *
      * @param group returns the instances to compare, whether they are updated or not
      */
-    ErrorWatch(Session session, Key entry, Rollout plan, Executor executor, Supplier<Collection<InstanceEntry>> group) {
+    ErrorWatch(
+            Session session,
+            Key entry,
+            RolloutPlan plan,
+            Executor executor,
+            Supplier<Collection<InstanceEntry>> group) {
         this.session = session;
         this.entry = entry;
         this.timer = new Timer(session, executor);

@@ -18,8 +18,8 @@ import io.quorate.config.ConfigPublisher.Difference;
 import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.config.ConfigRefusedException;
-import io.quorate.config.ConfigUpdate;
 import io.quorate.config.InvalidConfigException;
+import io.quorate.config.UpdateParts;
 import io.quorate.config.storage.ConfigKeys;
 import io.quorate.config.storage.ConfigStore;
 import io.quorate.config.storage.ConfigTree;
@@ -57,8 +57,7 @@ final class Publish {
 
     private final ConfigStore store;
     private final PublishRequest request;
-    private final ConfigUpdate update;
-    private final ConfigUpdate.Options options;
+    private final UpdateParts parts;
     private final PublisherCall call;
 
     /** The tickets of the instances that were silent in an earlier attempt, and are not awaited again. */
@@ -70,8 +69,7 @@ final class Publish {
     Publish(ConfigStore store, PublishRequest request, PublisherCall call) {
         this.store = store;
         this.request = request;
-        this.update = request.update();
-        this.options = update.options();
+        this.parts = UpdateParts.of(request.update());
         this.call = call;
     }
 
@@ -135,15 +133,15 @@ final class Publish {
     private CompletableFuture<Content> published(ConfigTree tree) {
         long revision = tree.head().published();
         return store.content(tree, revision).exceptionallyCompose(failure -> {
-            boolean mayReplace = options.base() != ConfigUpdate.Base.PUBLISHED
+            boolean mayReplace = parts.base() != UpdateParts.Base.PUBLISHED
                     && Failures.cause(failure) instanceof InvalidConfigException;
             return mayReplace ? completedFuture(new Content(revision, ConfigEntries.EMPTY)) : failedFuture(failure);
         });
     }
 
     private CompletableFuture<Content> base(ConfigTree tree, CompletableFuture<Content> published) {
-        long revision = options.baseRevision();
-        return switch (options.base()) {
+        long revision = parts.baseRevision();
+        return switch (parts.base()) {
             case PUBLISHED, NOTHING -> published;
             case HISTORY ->
                 tree.head().withdrawn().containsKey(revision)
@@ -187,7 +185,7 @@ final class Publish {
         private final Set<String> changed;
 
         Attempt(ConfigTree tree, Content before, Content base, List<InstanceEntry> instances, List<Key> revisions) {
-            long expected = update.expectedRevision().orElse(before.revision());
+            long expected = parts.expectedRevision().orElse(before.revision());
             if (expected != before.revision()) {
                 throw CommitFailedException.unexpectedRevision(0, store.keys().root(), expected);
             }
@@ -195,8 +193,8 @@ final class Publish {
             this.head = tree.head();
             this.before = before;
             this.base = base.entries();
-            this.after = update.applyTo(base.entries());
-            this.stored = new StoredRevision(0, update.author(), update.comment(), after).format();
+            this.after = parts.applyTo(base.entries());
+            this.stored = new StoredRevision(0, parts.author(), parts.comment(), after).format();
             this.stops = tree.stops(request.rollout());
             this.instances = instances.stream()
                     .filter(entry -> !stops.contains(entry.instance().session()))
@@ -222,7 +220,7 @@ final class Publish {
                         Optional.empty(),
                         new Publication(before.revision(), false, Optional.empty(), Optional.empty()));
             }
-            if (options.isForced()) {
+            if (parts.isForced()) {
                 return write(new Answers(List.of(), List.of()), Optional.empty());
             }
             return ask().thenCompose(answers -> {
@@ -240,9 +238,9 @@ final class Publish {
 
         /** Keeps a publish from ending another operator's canary. A rollback must not wait for that operator. */
         private Optional<String> conflict() {
-            boolean mayEndIt = options.isForced()
-                    || options.base() == ConfigUpdate.Base.HISTORY
-                    || options.base() == ConfigUpdate.Base.CANARY;
+            boolean mayEndIt = parts.isForced()
+                    || parts.base() == UpdateParts.Base.HISTORY
+                    || parts.base() == UpdateParts.Base.CANARY;
             return head.canary()
                     .filter(canary -> !mayEndIt)
                     .map(canary -> canary.isRollout()
@@ -252,7 +250,7 @@ final class Publish {
 
         /** A damaged revision also reads as empty, so an empty update is always published. */
         private boolean isAppliedAlready() {
-            return options.base() == ConfigUpdate.Base.NOTHING
+            return parts.base() == UpdateParts.Base.NOTHING
                     && before.revision() > 0
                     && head.canary().isEmpty()
                     && !after.isEmpty()
@@ -264,7 +262,7 @@ final class Publish {
                     .filter(entry ->
                             request.canary().isEmpty() || request.canary().get().considers(entry.instance()))
                     .toList();
-            Duration timeout = options.checkTimeout()
+            Duration timeout = parts.checkTimeout()
                     .orElse(store.context().operationTimeout().dividedBy(2));
             return call.untilEnd(new CheckRequest(store, after, changed, asked, silent).send(timeout));
         }
@@ -302,7 +300,7 @@ final class Publish {
                 }
                 List<Instance> known =
                         instances.stream().map(InstanceEntry::instance).toList();
-                RolloutRun.requireSound(options.baseRevision(), canaryInstances(), true, answers.answering(), known);
+                RolloutRun.requireSound(parts.baseRevision(), canaryInstances(), true, answers.answering(), known);
                 boolean isRefused = answers.replies().stream()
                         .anyMatch(reply -> reply.answer().refusal().isPresent());
                 if (request.canary().isPresent()
@@ -316,7 +314,7 @@ final class Publish {
         private List<SessionId> canaryInstances() {
             return head
                     .canary()
-                    .filter(canary -> options.base() == ConfigUpdate.Base.CANARY)
+                    .filter(canary -> parts.base() == UpdateParts.Base.CANARY)
                     .map(Canary::instances)
                     .orElse(List.of())
                     .stream()
@@ -348,11 +346,11 @@ final class Publish {
 
         private CompletableFuture<Publication> write(Answers answers, Optional<ConfigCheck> check) {
             // A promotion without further changes keeps the canary's number, author and comment.
-            boolean isNew = options.base() != ConfigUpdate.Base.CANARY || !after.equals(base);
+            boolean isNew = parts.base() != UpdateParts.Base.CANARY || !after.equals(base);
             // Revisions outlive a head that an operator has deleted by hand.
             long number = isNew
                     ? revisions.stream().mapToLong(ConfigKeys::numberOf).reduce(head.last(), Math::max) + 1
-                    : options.baseRevision();
+                    : parts.baseRevision();
             Optional<Canary> kept = head.canary().filter(canary -> !isNew);
             Head rest = isNew ? limited().withdraw(whyCanaryEnds(number)) : limited();
             Head next = request.canary()
@@ -361,8 +359,8 @@ final class Publish {
                                     number,
                                     choose(target, answers),
                                     !request.rollout().isEmpty(),
-                                    kept.map(Canary::author).orElse(update.author()),
-                                    kept.map(Canary::comment).orElse(update.comment())),
+                                    kept.map(Canary::author).orElse(parts.author()),
+                                    kept.map(Canary::comment).orElse(parts.comment())),
                             request.rollout()))
                     .orElseGet(() -> rest.publish(number));
             return commit(
@@ -372,15 +370,15 @@ final class Publish {
         }
 
         private String whyCanaryEnds(long successor) {
-            String kind = options.base() == ConfigUpdate.Base.HISTORY
+            String kind = parts.base() == UpdateParts.Base.HISTORY
                     ? "a rollback"
-                    : options.isForced() ? "a forced update" : "an update";
+                    : parts.isForced() ? "a forced update" : "an update";
             return kind + " has replaced it with revision " + successor;
         }
 
         /** Returns the head with the length of the history that the update sets, if it sets one. */
         private Head limited() {
-            return head.keep(options.historyLimit().orElse(head.limit()));
+            return head.keep(parts.historyLimit().orElse(head.limit()));
         }
 
         private CompletableFuture<Publication> commit(Head next, Optional<Bytes> revision, Publication result) {
@@ -389,7 +387,7 @@ final class Publish {
             }
             Commit.Builder commit = store.replaceHead(tree, next, revisions);
             revision.ifPresent(value -> commit.create(store.keys().revision(result.revision()), value));
-            if (options.base() == ConfigUpdate.Base.CANARY && !head.rollout().isEmpty()) {
+            if (parts.base() == UpdateParts.Base.CANARY && !head.rollout().isEmpty()) {
                 // A rollout may end just by losing its session-owned entry, which does not change the head.
                 commit.guard(Guard.exists(store.keys().root().child(head.rollout())));
             }
@@ -399,7 +397,7 @@ final class Publish {
 
         /** Names revisions only, because each value may be a secret. */
         private AuditedAction action(Head next, Publication result) {
-            String verb = switch (options.base()) {
+            String verb = switch (parts.base()) {
                 case PUBLISHED -> "publish";
                 case NOTHING -> "apply";
                 case HISTORY -> "rollback";
@@ -408,15 +406,15 @@ final class Publish {
             String target = store.name()
                     + (next.canary().isPresent() ? ": canary " : ": revision ")
                     + result.revision()
-                    + (options.base() == ConfigUpdate.Base.HISTORY ? ", from revision " + options.baseRevision() : "")
+                    + (parts.base() == UpdateParts.Base.HISTORY ? ", from revision " + parts.baseRevision() : "")
                     + (request.rollout().isEmpty() ? "" : ", in a rollout")
-                    + (options.isForced() ? ", forced" : "")
+                    + (parts.isForced() ? ", forced" : "")
                     + (next.limit() == head.limit() ? "" : ", history of " + next.limit());
             return store.context()
                     .auditLog()
                     .routineAction("config " + verb, target)
                     .replacing(ConfigStore.describe(head))
-                    .because(update.comment());
+                    .because(parts.comment());
         }
     }
 }

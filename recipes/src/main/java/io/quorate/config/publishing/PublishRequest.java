@@ -2,6 +2,7 @@ package io.quorate.config.publishing;
 
 import io.quorate.InvalidKeyException;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.UpdateParts;
 import io.quorate.internal.Printable;
 import java.util.List;
 import java.util.Optional;
@@ -19,22 +20,22 @@ record PublishRequest(ConfigUpdate update, Optional<CanaryTarget> canary, String
 
     /** Returns the request for a user's update. Refuses an empty update and an invalid key before anything is sent. */
     static PublishRequest of(ConfigUpdate update) {
-        ConfigUpdate.Options options = update.options();
-        if (update.changes().isEmpty()
-                && options.base() == ConfigUpdate.Base.PUBLISHED
-                && options.historyLimit().isEmpty()) {
+        UpdateParts parts = UpdateParts.of(update);
+        if (parts.changes().isEmpty()
+                && parts.base() == UpdateParts.Base.PUBLISHED
+                && parts.historyLimit().isEmpty()) {
             throw new IllegalArgumentException(
                     "the update sets and removes no key; a ConfigUpdate is immutable, so use the result of set(…)");
         }
-        update.changes().forEach((key, value) -> {
+        parts.changes().forEach((key, value) -> {
             if (value.isPresent() && (key.isEmpty() || key.length() > MAX_KEY || !Printable.isPrintable(key))) {
                 throw new InvalidKeyException(
                         key, "a key has 1 to " + MAX_KEY + " characters, and no control characters", 0);
             }
         });
-        List<String> names = options.canaryNames();
+        List<String> names = parts.canaryNames();
         Optional<CanaryTarget> canary = names.isEmpty()
-                ? options.canarySize().map(CanaryTarget.Share::new)
+                ? parts.canarySize().map(CanaryTarget.Share::new)
                 : Optional.of(new CanaryTarget.Named(names));
         return new PublishRequest(update, canary, "", false);
     }

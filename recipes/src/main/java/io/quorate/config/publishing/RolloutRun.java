@@ -16,8 +16,9 @@ import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.config.ConfigRefusedException;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.config.Rollout;
+import io.quorate.config.RolloutPlan;
 import io.quorate.config.RolloutWithdrawnException;
+import io.quorate.config.UpdateParts;
 import io.quorate.config.storage.ConfigStore;
 import io.quorate.config.storage.ConfigTree;
 import io.quorate.config.storage.Head;
@@ -68,7 +69,7 @@ final class RolloutRun {
 
     private final ConfigStore store;
     private final ConfigUpdate update;
-    private final Rollout plan;
+    private final RolloutPlan plan;
     private final PublisherCall call;
     private final Consumer<String> progress;
     private final Key marker;
@@ -112,7 +113,8 @@ final class RolloutRun {
     /** The instances that have announced their shutdown, by adding their session to the marker's value. */
     private OrderlyStops stops = OrderlyStops.NONE;
 
-    RolloutRun(ConfigStore store, ConfigUpdate update, Rollout plan, PublisherCall call, Consumer<String> progress) {
+    RolloutRun(
+            ConfigStore store, ConfigUpdate update, RolloutPlan plan, PublisherCall call, Consumer<String> progress) {
         this.store = store;
         this.update = update;
         this.plan = plan;
@@ -153,7 +155,7 @@ final class RolloutRun {
             progress.accept("no instance uses, and so none tries: " + String.join(", ", witnesses.unused()));
         }
         CompletableFuture<?> stages = replacingStopped(plan.stages().get(0), bake(), Set.of());
-        for (Rollout.Stage target : plan.stages().subList(1, plan.stages().size())) {
+        for (RolloutPlan.Stage target : plan.stages().subList(1, plan.stages().size())) {
             stages = stages.thenComposeAsync(
                     done -> replacingStopped(
                             target, widen(target).thenComposeAsync(widened -> bake(), executor), Set.of()),
@@ -166,7 +168,7 @@ final class RolloutRun {
                         executor);
     }
 
-    private CompletableFuture<Publication> widen(Rollout.Stage target) {
+    private CompletableFuture<Publication> widen(RolloutPlan.Stage target) {
         return publish(promotion(), Optional.of(target), true);
     }
 
@@ -176,7 +178,7 @@ final class RolloutRun {
      * @param stopped the instances that have stopped in this stage so far
      */
     private CompletableFuture<Boolean> replacingStopped(
-            Rollout.Stage target, CompletableFuture<?> stage, Set<SessionId> stopped) {
+            RolloutPlan.Stage target, CompletableFuture<?> stage, Set<SessionId> stopped) {
         return unlessStopped(stage.thenApply(done -> true), () -> {
             List<SessionId> gone = baked.stream().filter(stops::contains).toList();
             Set<SessionId> all = new HashSet<>(stopped);
@@ -185,7 +187,7 @@ final class RolloutRun {
                     + " has stopped";
             if (all.size() > allowedStops(witnesses.all().size() + stopped.size())) {
                 throw new StageFailure(
-                        event + "; with " + all.size() + " stops in one step, the change may be the cause");
+                        event + "; with " + all.size() + " stops in one stage, the change may be the cause");
             }
             progress.accept(event + "; the stage begins again");
             Witnesses before = witnesses;
@@ -250,11 +252,11 @@ final class RolloutRun {
 
     private ConfigUpdate promotion() {
         ConfigUpdate promotion = ConfigUpdate.promote(revision);
-        return update.options().checkTimeout().map(promotion::checkWithin).orElse(promotion);
+        return UpdateParts.of(update).checkTimeout().map(promotion::checkWithin).orElse(promotion);
     }
 
     private CompletableFuture<Publication> publish(
-            ConfigUpdate stage, Optional<Rollout.Stage> size, boolean continues) {
+            ConfigUpdate stage, Optional<RolloutPlan.Stage> size, boolean continues) {
         PublishRequest request =
                 new PublishRequest(stage.requireAnswer(), size.map(CanaryTarget.Share::new), marker.name(), continues);
         Publish publish = new Publish(store, request, call);

@@ -10,6 +10,8 @@ import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.InvalidConfigException;
 import io.quorate.config.Rollout;
+import io.quorate.config.RolloutPlan;
+import io.quorate.config.UpdateParts;
 import io.quorate.config.storage.ConfigKeys;
 import io.quorate.config.storage.ConfigStore;
 import io.quorate.config.storage.ConfigTree;
@@ -100,7 +102,7 @@ public final class StoredPublisher implements ConfigPublisher {
     }
 
     private static Duration extraTime(ConfigUpdate update) {
-        return update.options().checkTimeout().orElse(Duration.ZERO);
+        return UpdateParts.of(update).checkTimeout().orElse(Duration.ZERO);
     }
 
     @Override
@@ -145,13 +147,14 @@ public final class StoredPublisher implements ConfigPublisher {
         }
     }
 
-    private Operation<Publication> rollOut(ConfigUpdate update, Rollout plan, Executor listenerThread) {
+    private Operation<Publication> rollOut(ConfigUpdate update, Rollout rollout, Executor listenerThread) {
         PublishRequest request = PublishRequest.of(update);
-        if (update.options().isForced() || request.canary().isPresent()) {
+        if (UpdateParts.of(update).isForced() || request.canary().isPresent()) {
             throw new IllegalArgumentException("a rollout checks each stage and chooses its own instances;"
                     + " give it an update that is neither forced nor a canary");
         }
         Listeners<String> progress = new Listeners<>("the rollout of configuration '" + name + "'", listenerThread);
+        RolloutPlan plan = RolloutPlan.of(rollout);
         progress.add(plan.progress());
         return (store, call) ->
                 new RolloutRun(store, update, plan, call, line -> progress.notify(printable(line))).begin();

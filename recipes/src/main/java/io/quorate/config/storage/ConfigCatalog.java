@@ -3,12 +3,12 @@ package io.quorate.config.storage;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Watcher;
-import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigPublisher.Overview;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.WatchBatch;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +26,7 @@ public final class ConfigCatalog {
         return watch(
                 host,
                 "all configurations",
-                ConfigPublisher.ROOT,
+                RecipeRoots.CONFIGS,
                 root -> mapped(
                         none,
                         entries -> new ConfigTree(root, entries).overview().orElse(none)));

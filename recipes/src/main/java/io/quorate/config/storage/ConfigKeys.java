@@ -2,9 +2,9 @@ package io.quorate.config.storage;
 
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
-import io.quorate.config.ConfigPublisher;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 
 /**
  * The keys of a configuration in the backend.
@@ -26,7 +26,7 @@ public record ConfigKeys(Key root, Key revisions, Key instances) {
      */
     public static ConfigKeys of(RecipeHost host, String name) {
         return new ConfigKeys(
-                RecipeKeys.of(ConfigPublisher.ROOT, name),
+                RecipeKeys.of(RecipeRoots.CONFIGS, name),
                 RecipeKeys.of(Key.of("/config-revisions"), name),
                 RecipeKeys.ofQueue(host, INSTANCES, name));
     }

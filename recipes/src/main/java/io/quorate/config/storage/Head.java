@@ -6,8 +6,8 @@ import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.SessionId;
 import io.quorate.config.ConfigPublisher.Canary;
-import io.quorate.config.ConfigUpdate;
 import io.quorate.config.InvalidConfigException;
+import io.quorate.config.UpdateParts;
 import io.quorate.internal.PlainText;
 import io.quorate.recipe.Fields;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public record Head(
 
     /** The head of a configuration that was never published. */
     public static final Head NONE =
-            new Head(0, List.of(0L), ConfigUpdate.DEFAULT_HISTORY, Optional.empty(), "", Map.of());
+            new Head(0, List.of(0L), UpdateParts.DEFAULT_HISTORY, Optional.empty(), "", Map.of());
 
     /** Replaces the head during a deletion that needs several commits, so that no client uses the remaining part. */
     static final Bytes DELETING = Bytes.utf8("deleting");

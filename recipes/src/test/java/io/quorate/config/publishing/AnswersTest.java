@@ -14,6 +14,7 @@ import io.quorate.config.ConfigPublisher.Difference;
 import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigSnapshot.Origin;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.UpdateParts;
 import io.quorate.config.binding.KeyUsage;
 import io.quorate.config.storage.InstanceEntry;
 import io.quorate.config.storage.InstanceEntry.Reply;
@@ -33,7 +34,7 @@ final class AnswersTest {
 
     private static final ConfigEntries BEFORE = ConfigEntries.ofText(Map.of("a", "1", "b", "1", "c", "1"));
     private static final ConfigUpdate UPDATE = ConfigUpdate.create().set("a", "2");
-    private static final ConfigEntries AFTER = UPDATE.applyTo(BEFORE);
+    private static final ConfigEntries AFTER = UpdateParts.of(UPDATE).applyTo(BEFORE);
 
     @Test
     void keyThatOneReleaseReadsAsASecretIsNotPlain() {
@@ -101,7 +102,8 @@ final class AnswersTest {
 
     private static ConfigCheck decide(PublishRequest request, Reply... replies) {
         Difference difference = new Difference(
-                new Content(1, BEFORE), new Content(0, request.update().applyTo(BEFORE)));
+                new Content(1, BEFORE),
+                new Content(0, UpdateParts.of(request.update()).applyTo(BEFORE)));
         return new Answers(List.of(replies), List.of()).decide(request, BEFORE, difference, Optional.empty());
     }
 

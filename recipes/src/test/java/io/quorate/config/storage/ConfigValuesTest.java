@@ -11,16 +11,15 @@ import io.quorate.config.ConfigPublisher.Canary;
 import io.quorate.config.ConfigPublisher.Revision;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.DataSize;
-import io.quorate.config.Rollout;
+import io.quorate.config.RolloutPlan;
 import io.quorate.config.Secret;
+import io.quorate.config.UpdateParts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,22 +74,21 @@ final class ConfigValuesTest {
 
         ConfigUpdate update = first.set("max", "1").forLaterRelease("fee");
 
-        assertThat(update.options())
-                .isEqualTo(new ConfigUpdate.Options(
-                        ConfigUpdate.Base.HISTORY,
-                        3,
-                        true,
-                        true,
-                        Optional.of(Duration.ofSeconds(9)),
-                        Set.of("fee", "tax"),
-                        List.of(),
-                        Optional.of(new Rollout.Stage(5, true)),
-                        OptionalInt.of(4)));
-        assertThat(update.expectedRevision()).hasValue(7);
-        assertThat(List.of(update.author(), update.comment())).containsExactly("ana", "spring");
-        assertThat(update.changes()).containsOnlyKeys("min", "max");
-        assertThat(first.options().laterKeys()).containsExactly("tax");
-        assertThat(first.changes()).containsOnlyKeys("min");
+        UpdateParts parts = UpdateParts.of(update);
+        assertThat(parts.base()).isEqualTo(UpdateParts.Base.HISTORY);
+        assertThat(parts.baseRevision()).isEqualTo(3);
+        assertThat(parts.isForced()).isTrue();
+        assertThat(parts.requiresAnswer()).isTrue();
+        assertThat(parts.checkTimeout()).hasValue(Duration.ofSeconds(9));
+        assertThat(parts.laterKeys()).containsOnly("fee", "tax");
+        assertThat(parts.canaryNames()).isEmpty();
+        assertThat(parts.canarySize()).hasValue(new RolloutPlan.Stage(5, true));
+        assertThat(parts.historyLimit()).hasValue(4);
+        assertThat(parts.expectedRevision()).hasValue(7);
+        assertThat(List.of(parts.author(), parts.comment())).containsExactly("ana", "spring");
+        assertThat(parts.changes()).containsOnlyKeys("min", "max");
+        assertThat(UpdateParts.of(first).laterKeys()).containsExactly("tax");
+        assertThat(UpdateParts.of(first).changes()).containsOnlyKeys("min");
     }
 
     @Test

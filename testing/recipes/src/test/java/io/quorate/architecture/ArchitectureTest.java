@@ -82,7 +82,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                         .should()
                         .dependOnClassesThat(RECIPES)
                         .because(
-                                "a new recipe changes only Quorate and Admin: let the recipe pass in what the shared code needs"));
+                                "shared code serves any recipe: let the recipe pass in what that code needs"));
     }
 
     @Test

@@ -6,11 +6,10 @@ import io.quorate.Admin.Catalog;
 import io.quorate.Admin.Kind;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.RecipeContract;
-import io.quorate.value.DistributedAtomicLong;
-import io.quorate.value.IdGenerator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +45,7 @@ final class CatalogScanTest extends RecipeContract {
 
     private Catalog scan(Quorate client, int limit) {
         Map<Kind, List<Key>> roots = Map.of(
-                Kind.ATOMIC_LONG, List.of(DistributedAtomicLong.ROOT), Kind.ID_GENERATOR, List.of(IdGenerator.ROOT));
+                Kind.ATOMIC_LONG, List.of(RecipeRoots.ATOMIC_LONGS), Kind.ID_GENERATOR, List.of(RecipeRoots.IDS));
         return await(new CatalogScan<>(session(client), roots, limit).run(Catalog::new));
     }
 }

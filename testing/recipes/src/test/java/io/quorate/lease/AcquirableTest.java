@@ -13,6 +13,7 @@ import io.quorate.Watcher;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedSemaphore;
+import io.quorate.lock.LockWatchers;
 import io.quorate.recipe.ModelClients;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.VirtualEventLoop;
@@ -110,7 +111,7 @@ final class AcquirableTest extends ModelClients {
     void watcherOfAllSemaphoresFollowsTheirTicketsAndPermits() throws InterruptedException {
         Quorate client = open("a");
         Quorate tool = open("tool");
-        Watcher<SortedMap<String, QueueView>> all = DistributedSemaphore.watchAll(tool);
+        Watcher<SortedMap<String, QueueView>> all = LockWatchers.semaphores(tool);
         DistributedSemaphore exports = client.semaphore("eu/exports", 1);
         LockLease imports = client.semaphore("imports", 1).acquire();
         exports.acquire();

@@ -11,6 +11,7 @@ import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.GrantRule.Decision;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.Listing;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Session;
@@ -178,7 +179,7 @@ final class GivenUpTest {
     void callersThatStopWaitingForALeadershipLeaveNothing() {
         LeaderLatch latch = newLatch();
         latch.start();
-        session.ticket(0, LeaderLatch.ROOT.resolve("orders"), 1, 0);
+        session.ticket(0, RecipeRoots.LEADERS.resolve("orders"), 1, 0);
         for (int i = 0; i < TIMES; i++) {
             traced(latch.awaitAsync()).cancel(false);
             Object user = traced(new Object());

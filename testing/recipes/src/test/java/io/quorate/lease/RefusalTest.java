@@ -9,6 +9,7 @@ import io.quorate.lease.Lease.LossCause;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.recipe.ModelClients;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.Backend;
 import io.quorate.testing.AlteredBackend;
 import java.time.Duration;
@@ -87,7 +88,7 @@ final class RefusalTest extends ModelClients {
         DistributedLock lock = openAltered().lock(NAME);
         lock.acquire();
         altered.put("commit", call -> () -> {
-            fixture().deleteRaw(DistributedLock.ROOT.child(NAME));
+            fixture().deleteRaw(RecipeRoots.LOCKS.child(NAME));
             return call.get();
         });
 

@@ -11,6 +11,7 @@ import io.quorate.lease.GrantRule;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.ModelClients;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.Update;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,7 @@ final class SemaphorePermitsTest extends ModelClients {
         Quorate client = open("a");
         DistributedSemaphore semaphore = client.semaphore(NAME, 1);
         await(Update.run(
-                client, DistributedSemaphore.PERMITS_ROOT.child(NAME), found -> Update.put(Bytes.utf8("many"), true)));
+                client, RecipeRoots.SEMAPHORE_PERMITS.child(NAME), found -> Update.put(Bytes.utf8("many"), true)));
 
         assertThat(semaphore.permitsOverride()).hasValue(0);
         assertThat(semaphore.tryAcquire()).isEmpty();
@@ -90,7 +91,7 @@ final class SemaphorePermitsTest extends ModelClients {
     void ticketWithAnUnknownLabelTakesAllPermits() throws InterruptedException {
         Quorate client = open("a");
         DistributedSemaphore semaphore = DistributedSemaphore.builder(NAME, 9).build(client);
-        WaitQueue newerRelease = WaitQueue.of(client, DistributedSemaphore.ROOT, NAME, GrantRule.FIRST_ONLY);
+        WaitQueue newerRelease = WaitQueue.of(client, RecipeRoots.SEMAPHORES, NAME, GrantRule.FIRST_ONLY);
 
         for (String label : List.of("p1", "p0x9", "p01x9", "p1x", "px9", "p1x9z", "q1x9")) {
             LockLease unknown = newerRelease.withLabel(label).acquire();

@@ -11,6 +11,7 @@ import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Rollout;
+import io.quorate.config.UpdateParts;
 import io.quorate.internal.Durations;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -27,7 +28,7 @@ import java.util.Set;
  * <p>An <i>order</i> is the JSON object that the page posts. It has an {@code action}, a {@code name}, and the
  * published revision as its {@code base}. A rollback and a promotion name a {@code revision}. An edit has the fields
  * {@code set:KEY}, {@code remove:KEY} and {@code later:KEY}, for a key that no running instance needs to know. Fields
- * {@code instance:SESSION} or a {@code percent} make it a canary, which only some instances get. Fields {@code steps}
+ * {@code instance:SESSION} or a {@code percent} make it a canary, which only some instances get. Fields {@code stages}
  * and {@code bake} make it a rollout, which widens a canary and waits for the bake time at each stage.
  *
  * <p>In a <i>check</i>, the application's running instances answer whether they accept the change, and name its
@@ -84,7 +85,7 @@ final class ConfigEditor {
             String name = required(order, "name");
             boolean isForced = Boolean.parseBoolean(order.get("force"));
             ConfigUpdate update = update(order).by(Actions.operator(order));
-            String purpose = update.comment();
+            String purpose = UpdateParts.of(update).comment();
             update = update.because((purpose.isEmpty() ? "" : purpose + ": ") + required(order, "reason"));
             update = isForced ? update.force() : update;
             String remark = (isForced ? " by force" : "") + (purpose.isEmpty() ? "" : " (" + purpose + ")");
@@ -92,7 +93,7 @@ final class ConfigEditor {
             if (plan.isPresent()) {
                 requireNoHiddenValue(order, update);
                 rollouts.begin(ConfigPublisher.of(admin, name), update, plan.get(), options.configCheckTimeout());
-                return "began a rollout of " + name + " in the steps " + required(order, "steps") + remark;
+                return "began a rollout of " + name + " in the stages " + required(order, "stages") + remark;
             }
             Publication done = ConfigPublisher.of(admin, name).publish(update);
             boolean isCanary =
@@ -122,7 +123,7 @@ final class ConfigEditor {
     }
 
     private static Optional<Rollout> plan(Map<String, String> order) {
-        return Optional.ofNullable(order.get("steps"))
+        return Optional.ofNullable(order.get("stages"))
                 .map(stages -> Rollout.inStages(stages).bake(bakeTime(required(order, "bake"))));
     }
 
@@ -198,7 +199,7 @@ final class ConfigEditor {
         for (String key : names(order, "later:")) {
             update = update.forLaterRelease(key);
         }
-        if (update.changes().isEmpty()) {
+        if (UpdateParts.of(update).changes().isEmpty()) {
             throw new IllegalArgumentException("set or remove at least one key");
         }
         return update;

@@ -7,6 +7,7 @@ import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Rollout;
 import io.quorate.config.RolloutWithdrawnException;
+import io.quorate.config.UpdateParts;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Failures;
@@ -139,7 +140,7 @@ final class Rollouts implements AutoCloseable {
 
         private Run(ConfigPublisher publisher, ConfigUpdate update, Rollout plan) {
             this.name = publisher.name();
-            this.comment = update.comment();
+            this.comment = UpdateParts.of(update).comment();
             this.result = publisher.rollOutAsync(update, plan.onProgress(this::onProgress));
             result.whenComplete((published, failure) -> {
                 if (failure == null) {

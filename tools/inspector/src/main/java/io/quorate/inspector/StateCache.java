@@ -11,7 +11,7 @@ import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.job.JobSnapshot;
 import io.quorate.lease.QueueView;
-import io.quorate.lock.DistributedSemaphore;
+import io.quorate.lock.LockWatchers;
 import io.quorate.queue.TaskQueue;
 import io.quorate.queue.TaskQueueSnapshot;
 import io.quorate.shard.ShardMap;
@@ -76,7 +76,7 @@ final class StateCache implements AutoCloseable {
         QUEUES.forEach(kind ->
                 queues.put(kind, new OnDemandWatch<>(() -> quorate.admin().watchQueues(kind))));
         breakers = new OnDemandWatch<>(quorate.admin()::watchCircuitBreakers);
-        permitOverrides = new OnDemandWatch<>(() -> DistributedSemaphore.watchOverrides(quorate));
+        permitOverrides = new OnDemandWatch<>(() -> LockWatchers.permitOverrides(quorate));
         jobs = new OnDemandWatch<>(quorate.admin()::watchJobs);
         groups = new OnDemandWatch<>(quorate.admin()::watchGroups);
         services = new OnDemandWatch<>(() -> ServiceRegistration.watchAll(quorate));

@@ -201,7 +201,7 @@ function fieldsOf(rows) {
   return fields;
 }
 
-function Target({ action, watchers, target, instances, percent, steps, bake, onChange }) {
+function Target({ action, watchers, target, instances, percent, stages, bake, onChange }) {
   const choices = [...new Set([...watchers.map((each) => each.session), ...instances])]
     .map((session) => ({ session, name: nameOf(session, watchers) }))
     .sort((a, b) => a.name.localeCompare(b.name));
@@ -214,11 +214,11 @@ function Target({ action, watchers, target, instances, percent, steps, bake, onC
       <option value="all">For all instances</option>
       <option value="named">As a canary for chosen instances</option>
       <option value="share">As a canary for a percentage</option>
-      ${action !== 'promote' && html`<option value="steps">In stages</option>`}
+      ${action !== 'promote' && html`<option value="stages">In stages</option>`}
     </select>
     ${target === 'named' && choices.map(({ session, name }) => html`<${Option} key=${session}
       checked=${instances.includes(session)} onChange=${(chosen) => choose(session, chosen)}>${name}<//>`)}
-    ${target === 'steps' && html`<label class="option">Stages <input ...${field('steps', steps)} /></label>
+    ${target === 'stages' && html`<label class="option">Stages <input ...${field('stages', stages)} /></label>
       <label class="option">Bake time <input ...${field('bake', bake)} /></label>
       <p class="soft small">Each stage is a number or a percentage of instances, which must stay healthy for the bake
         ${' '}time. Otherwise the rollout is withdrawn. That also happens if the inspector stops.</p>`}
@@ -255,7 +255,7 @@ function Answers({ check, obstacle }) {
  */
 export class ConfigDialog extends Component {
   dialog = createRef();
-  state = { target: 'all', instances: [], percent: '10', steps: '1,25%', bake: '1m', operator: '', reason: '', confirmed: '' };
+  state = { target: 'all', instances: [], percent: '10', stages: '1,25%', bake: '1m', operator: '', reason: '', confirmed: '' };
 
   componentDidMount() {
     this.dialog.current.showModal();
@@ -286,14 +286,14 @@ export class ConfigDialog extends Component {
 
   order() {
     const { item: { name }, action, revision } = this.props;
-    const { base, rows, target, instances, percent, steps, bake } = this.state;
+    const { base, rows, target, instances, percent, stages, bake } = this.state;
     if (target === 'named' && instances.length === 0) throw new Error('Choose at least one instance for the canary.');
     return {
       action, name, revision, base,
       ...(this.isEditor && fieldsOf(rows)),
       ...(target === 'named' && Object.fromEntries(instances.map((session) => ['instance:' + session, '']))),
       ...(target === 'share' && { percent }),
-      ...(target === 'steps' && { steps, bake }),
+      ...(target === 'stages' && { stages, bake }),
     };
   }
 
@@ -314,7 +314,7 @@ export class ConfigDialog extends Component {
     const { rows, base, check, busy, error, force } = state;
     const outdated = action && rows && !busy && base !== item.revision;
     const refused = check && check.reasons.length > 0;
-    const inStages = state.target === 'steps';
+    const inStages = state.target === 'stages';
     const obstacle = inStages && check?.hidesRestart
       && 'The page rolls out only values that all instances let it show. Publish a canary, or use the command line.';
     const blocked = !check || outdated || obstacle || (refused && !force);

@@ -225,7 +225,7 @@ final class ConfigEditingTest {
     @Test
     void invalidRolloutDoesNotBegin() throws Exception {
         run("a", ConfigWatcher.builder("shop", Shop.class));
-        post(400, CHECK, "set:limit", "6", "steps", "a few", "bake", "1m");
+        post(400, CHECK, "set:limit", "6", "stages", "a few", "bake", "1m");
         rollOut(400, "soon", "set:limit", "6");
         rollOut(400, "1h", "set:limit", "6", "force", true);
         rollOut(409, "1h", "set:limit", "6", "base", 7);
@@ -397,7 +397,7 @@ final class ConfigEditingTest {
     }
 
     private JsonNode rollOut(int status, String bake, Object... fields) throws InterruptedException {
-        Stream<Object> all = Stream.concat(Stream.of("steps", "1", "bake", bake), Stream.of(fields));
+        Stream<Object> all = Stream.concat(Stream.of("stages", "1", "bake", bake), Stream.of(fields));
         return post(status, ACT, all.toArray());
     }
 

@@ -195,12 +195,12 @@ final class ConfigPageTest extends PageInBrowser {
 
     private void beginRollout(String bake, String reason) throws IOException {
         click("In stages");
-        type("steps", "1,50%");
+        type("stages", "1,50%");
         type("bake", bake);
         confirm(reason);
         click("Check");
         awaitText(".answers", "3 of 3 instances accept it");
-        assertFits("CONFIG-steps");
+        assertFits("CONFIG-stages");
         click("Begin the rollout");
         awaitText("main", "Done: began a rollout");
     }

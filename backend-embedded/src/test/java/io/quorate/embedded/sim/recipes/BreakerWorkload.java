@@ -7,6 +7,7 @@ import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.State;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.embedded.sim.SimulatedEngine;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.Session;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,7 +129,7 @@ final class BreakerWorkload implements Workload {
                     || !breaker.view().isShared()) {
                 return false;
             }
-            List<Entry> reports = engine.committedBelow(CircuitBreaker.ROOT, engine.committedIndex()).values().stream()
+            List<Entry> reports = engine.committedBelow(RecipeRoots.BREAKERS, engine.committedIndex()).values().stream()
                     .filter(entry -> entry.isSessionOwned() && session.id().equals(entry.owner()))
                     .toList();
             return reports.size() == 1

@@ -1,6 +1,7 @@
 package io.quorate.embedded.sim.recipes;
 
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.UpdateParts;
 import java.util.Optional;
 
 /** One call of a publisher, and what its caller knows about it. */
@@ -54,7 +55,10 @@ final class ConfigCall {
     }
 
     boolean isHarmful() {
-        return update.changes().getOrDefault(HARMFUL, Optional.empty()).isPresent();
+        return UpdateParts.of(update)
+                .changes()
+                .getOrDefault(HARMFUL, Optional.empty())
+                .isPresent();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.config.ConfigEntries;
+import io.quorate.config.UpdateParts;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.embedded.sim.StoredConfig;
 import io.quorate.embedded.sim.recipes.ConfigCall.Kind;
@@ -266,8 +267,8 @@ final class ConfigTruth {
         StoredConfig base = requireNonNull(revisions.get(call.kind == Kind.ROLLBACK ? call.target : head.published()));
         boolean isCanary = call.kind == Kind.CANARY || call.kind == Kind.ROLLOUT;
         require(
-                stored.entries().equals(call.update.applyTo(base.entries()))
-                        && call.update.expectedRevision().orElse(head.published()) == head.published()
+                stored.entries().equals(UpdateParts.of(call.update).applyTo(base.entries()))
+                        && UpdateParts.of(call.update).expectedRevision().orElse(head.published()) == head.published()
                         && next.published() == (isCanary ? head.published() : number),
                 "NoLostPublish",
                 call + " has written " + next + ", which does not build on " + head);

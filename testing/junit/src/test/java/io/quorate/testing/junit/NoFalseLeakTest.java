@@ -13,18 +13,22 @@ import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.job.JobControl;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.queue.TaskQueue;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipes.testing.RecipeModules;
 import io.quorate.support.Gate;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
 import io.quorate.value.ValueCodec;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -71,7 +75,7 @@ class NoFalseLeakTest {
                     ben.circuitBreaker(NAME).execute(() -> "one call");
                     ana.circuitBreaker(NAME).transitionTo(CircuitBreaker.State.OPEN);
                     await().until(() ->
-                            ana.context().session().join().snapshot(CircuitBreaker.ROOT).join().entries().stream()
+                            ana.context().session().join().snapshot(RecipeRoots.BREAKERS).join().entries().stream()
                                     .anyMatch(entry -> entry.owner() != null));
                 }),
                 new Row(TaskQueue.class, (ana, ben) -> {
@@ -128,10 +132,17 @@ class NoFalseLeakTest {
     @Test
     @Gate
     void eachRecipeWithoutCloseHasARow() {
+        // Quorate creates the stable recipes, and an incubating one declares its root.
+        List<String> stable = Stream.of(Quorate.class.getMethods())
+                .map(Method::getReturnType)
+                .filter(type -> type != RecipeContext.class && type != Acquirable.class && type != JobControl.class)
+                .map(Class::getName)
+                .toList();
         List<String> withoutClose = new ClassFileImporter()
                 .importUrls(RecipeModules.all()).stream()
-                        .filter(type ->
-                                type.isInterface() && type.tryGetField("ROOT").isPresent())
+                        .filter(JavaClass::isInterface)
+                        .filter(type -> stable.contains(type.getName())
+                                || type.tryGetField("ROOT").isPresent())
                         .filter(type -> !type.isAssignableTo(AutoCloseable.class))
                         .map(JavaClass::getSimpleName)
                         .toList();

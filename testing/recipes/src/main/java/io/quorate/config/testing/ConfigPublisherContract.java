@@ -13,6 +13,7 @@ import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.InvalidConfigException;
+import io.quorate.config.UpdateParts;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.testing.FaultKind;
@@ -78,14 +79,14 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
     @Test
     void historyIsBoundedAndNamesTheAuthors() {
         ConfigPublisher publisher = open("a").configPublisher(NAME);
-        for (int i = 1; i <= ConfigUpdate.DEFAULT_HISTORY + 3; i++) {
+        for (int i = 1; i <= UpdateParts.DEFAULT_HISTORY + 3; i++) {
             await(publisher.publishAsync(limits(1, i).by("ana").because("try\n" + i)));
         }
 
         List<ConfigPublisher.Revision> history = await(publisher.historyAsync());
 
-        assertThat(history).hasSize(ConfigUpdate.DEFAULT_HISTORY);
-        assertThat(history.get(0).comment()).isEqualTo("try\n" + (ConfigUpdate.DEFAULT_HISTORY + 3));
+        assertThat(history).hasSize(UpdateParts.DEFAULT_HISTORY);
+        assertThat(history.get(0).comment()).isEqualTo("try\n" + (UpdateParts.DEFAULT_HISTORY + 3));
         assertThat(history)
                 .allSatisfy(publication -> assertThat(publication.author()).isEqualTo("ana"));
         assertThat(history)

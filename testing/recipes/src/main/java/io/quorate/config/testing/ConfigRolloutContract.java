@@ -159,7 +159,7 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
         assertThatThrownBy(() -> await(rollout)).isInstanceOf(RolloutWithdrawnException.class);
         assertThat(older.current().revision()).isEqualTo(1);
         assertThat(await(publisher.historyAsync()).get(0).withdrawal())
-                .contains("c has stopped; with 2 stops in one step, the change may be the cause");
+                .contains("c has stopped; with 2 stops in one stage, the change may be the cause");
     }
 
     private ConfigWatcher<Limits> unhealthyAt(int max, String owner) {

@@ -12,6 +12,8 @@ import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
 import io.quorate.lock.DistributedSemaphore;
+import io.quorate.lock.LockWatchers;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.Read;
 import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.OneThread;
@@ -127,7 +129,7 @@ public abstract class SemaphoreContract extends RecipeContract {
         await(take(a, 2, 1));
         assertThat(await(semaphore(a, 2).tryAcquireAsync())).isPresent();
 
-        assertThat(await(session(a).snapshot(DistributedSemaphore.PERMITS_ROOT)).entries())
+        assertThat(await(session(a).snapshot(RecipeRoots.SEMAPHORE_PERMITS)).entries())
                 .isEmpty();
         assertThat(await(semaphore(a, 2).permitsOverrideAsync())).isEmpty();
         assertThat(await(semaphore(a, 7).permitsAsync())).isEqualTo(7);
@@ -250,7 +252,7 @@ public abstract class SemaphoreContract extends RecipeContract {
         await(old.closeAsync());
         Quorate a = open("a");
         DistributedSemaphore next = semaphore(a, 2);
-        Watcher<SortedMap<String, Integer>> overrides = DistributedSemaphore.watchOverrides(a);
+        Watcher<SortedMap<String, Integer>> overrides = LockWatchers.permitOverrides(a);
 
         assertThat(await(next.permitsOverrideAsync())).hasValue(3);
         assertThat(await(next.permitsAsync())).isEqualTo(3);
@@ -271,7 +273,7 @@ public abstract class SemaphoreContract extends RecipeContract {
         LockLease second = await(jobs.get(1));
         Quorate tool = open("tool");
         catchUp(tool);
-        Watcher<SortedMap<String, QueueView>> all = DistributedSemaphore.watchAll(tool);
+        Watcher<SortedMap<String, QueueView>> all = LockWatchers.semaphores(tool);
         assertThat(view(tool).holders()).extracting(Contender::token).containsExactly(first.token(), second.token());
 
         await(semaphore(tool, 1).setPermitsAsync(1));

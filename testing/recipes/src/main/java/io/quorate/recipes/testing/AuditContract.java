@@ -21,6 +21,7 @@ import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Contender;
 import io.quorate.queue.TaskQueue;
 import io.quorate.recipe.AuditLog;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.FaultKind;
@@ -93,7 +94,7 @@ public abstract class AuditContract extends RecipeContract {
                 .publishAsync(ConfigUpdate.create().set("url", "s3cret")));
 
         Entry record = stored(tool).get(0);
-        assertThat(await(session(tool).snapshot(ConfigPublisher.ROOT)).entries())
+        assertThat(await(session(tool).snapshot(RecipeRoots.CONFIGS)).entries())
                 .extracting(Entry::modRevision)
                 .contains(record.createRevision());
         assertThat(record.optionalValue().orElseThrow().utf8())

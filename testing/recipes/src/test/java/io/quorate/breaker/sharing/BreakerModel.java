@@ -7,6 +7,7 @@ import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.breaker.CircuitBreaker.Permission;
 import io.quorate.recipe.ModelClients;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.Update;
 import io.quorate.spi.testing.ModelFixture;
 import java.io.ByteArrayOutputStream;
@@ -48,7 +49,7 @@ abstract class BreakerModel extends ModelClients {
     final List<Key> keys() {
         return ((ModelFixture) fixture())
                 .service().keys().stream()
-                        .filter(key -> key.startsWith(CircuitBreaker.ROOT) && !key.equals(CircuitBreaker.ROOT))
+                        .filter(key -> key.startsWith(RecipeRoots.BREAKERS) && !key.equals(RecipeRoots.BREAKERS))
                         .toList();
     }
 

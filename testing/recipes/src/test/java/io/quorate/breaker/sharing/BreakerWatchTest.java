@@ -9,6 +9,7 @@ import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.State;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchListener;
@@ -46,7 +47,7 @@ final class BreakerWatchTest extends BreakerModel {
         List<Runnable> ends = new ArrayList<>();
         Backend backend = AlteredBackend.intercepting(fixture().backend(), (target, method, arguments, call) -> {
             Object result = call.get();
-            if (result instanceof Watch watch && arguments.contains(CircuitBreaker.ROOT)) {
+            if (result instanceof Watch watch && arguments.contains(RecipeRoots.BREAKERS)) {
                 ends.add(() -> {
                     watch.close();
                     ((WatchListener) requireNonNull(arguments.get(2))).onEnd(refusal());

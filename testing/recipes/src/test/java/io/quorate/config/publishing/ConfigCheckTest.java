@@ -19,6 +19,7 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.DefaultValue;
 import io.quorate.config.InvalidConfigException;
+import io.quorate.config.UpdateParts;
 import io.quorate.config.storage.LastGoodConfig;
 import io.quorate.spi.Session;
 import java.io.IOException;
@@ -169,7 +170,7 @@ final class ConfigCheckTest extends ConfigModel {
         publish(max(5));
         ConfigWatcher.Builder<Limits> withFile = watcher().lastGoodFile(directory.resolve("last-good"));
         start("a", withFile).close();
-        for (int i = 0; i < ConfigUpdate.DEFAULT_HISTORY; i++) {
+        for (int i = 0; i < UpdateParts.DEFAULT_HISTORY; i++) {
             publish(max(-i).force());
         }
 

@@ -24,6 +24,7 @@ import io.quorate.config.ConfigSnapshot.Origin;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.Rollout;
+import io.quorate.config.UpdateParts;
 import io.quorate.config.storage.ConfigKeys;
 import io.quorate.config.storage.ConfigTree;
 import io.quorate.config.storage.LastGoodConfig;
@@ -98,7 +99,8 @@ final class ConfigOperatorTest extends ConfigModel {
                 .extracting(ConfigPublisher.Revision::revision)
                 .containsExactly(3L, 2L, 1L);
         assertThat(publisher.history().get(0).toString()).contains("bo", "Roll back to revision 1");
-        assertThat(publisher.current()).isEqualTo(new Content(third.revision(), update.applyTo(ConfigEntries.EMPTY)));
+        assertThat(publisher.current())
+                .isEqualTo(new Content(third.revision(), UpdateParts.of(update).applyTo(ConfigEntries.EMPTY)));
         assertThat(publisher.status()).hasToString("0 of 0 instances accepted revision " + third.revision());
         assertThat(publisher.name()).isEqualTo(NAME);
         assertThat(publisher).hasToString("publisher of configuration 'shop'");
@@ -271,7 +273,8 @@ final class ConfigOperatorTest extends ConfigModel {
         Quorate client = open("tool", options -> options.operator("ana", ""));
         ConfigPublisher publisher = client.configPublisher(NAME);
         watcher().start(open("a"));
-        ConfigUpdate whole = ConfigUpdate.replaceAll(limits(1, 2).applyTo(ConfigEntries.EMPTY));
+        ConfigUpdate whole =
+                ConfigUpdate.replaceAll(UpdateParts.of(limits(1, 2)).applyTo(ConfigEntries.EMPTY));
 
         publish(client, whole.keepHistory(5));
         publisher.publish(whole);
@@ -368,7 +371,7 @@ final class ConfigOperatorTest extends ConfigModel {
         Quorate client = open("a", options -> options.listener(events::add));
         Path file = directory.resolve("last-good");
         LastGoodConfig kept = new LastGoodConfig(file, NAME, client.context().backendAddress());
-        kept.write(new Content(7, limits(1, 2).applyTo(ConfigEntries.EMPTY)));
+        kept.write(new Content(7, UpdateParts.of(limits(1, 2)).applyTo(ConfigEntries.EMPTY)));
         AtomicBoolean isUp = new AtomicBoolean();
         var builder =
                 watcher().require(any -> isUp.get(), "down").lastGoodFile(file).fallbackDelay(Duration.ZERO);

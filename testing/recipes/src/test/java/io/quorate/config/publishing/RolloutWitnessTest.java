@@ -224,7 +224,7 @@ final class RolloutWitnessTest extends ConfigModel {
                 }));
 
         assertThatThrownBy(() -> await(begin(set("size", 6))))
-                .hasMessageEndingWith("c has stopped; with 3 stops in one step, the change may be the cause");
+                .hasMessageEndingWith("c has stopped; with 3 stops in one stage, the change may be the cause");
         assertThat(await(publisher.statusAsync())).hasToString("3 of 3 instances accepted revision 1");
     }
 

@@ -14,6 +14,7 @@ import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.InvalidConfigException;
+import io.quorate.config.UpdateParts;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.ModelFixture;
@@ -120,7 +121,7 @@ final class ForeignDataTest {
         publish(30);
         model.eventually(
                 () -> watcher.latest().map(ConfigSnapshot::value).orElseThrow().max() == 30, "all publishes arrive");
-        assertThat(model.await(publisher.historyAsync())).hasSize(ConfigUpdate.DEFAULT_HISTORY);
+        assertThat(model.await(publisher.historyAsync())).hasSize(UpdateParts.DEFAULT_HISTORY);
         for (Key place : places()) {
             if (!place.startsWith(ROOT)) {
                 assertThat(model.await(session.get(place, Read.LATEST)))

@@ -15,6 +15,7 @@ import io.quorate.config.ConfigWatcher;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
+import io.quorate.lock.LockWatchers;
 import io.quorate.queue.TaskQueue;
 import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.ModelClients;
@@ -192,7 +193,7 @@ final class ManyNamesTest extends ModelClients {
     @Test
     void watcherOfAllLocksForgetsTheirNames() {
         Quorate client = open("client", MINUTE);
-        DistributedLock.watchAll(client);
+        LockWatchers.locks(client);
 
         assertNoObjectsRemain(round -> {
             DistributedLock lock = client.lock("tenant-" + round + "/name");

@@ -8,18 +8,12 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.breaker.CircuitBreaker;
-import io.quorate.config.ConfigPublisher;
 import io.quorate.discovery.ServiceRegistration;
-import io.quorate.group.Membership;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.job.JobSnapshot;
-import io.quorate.job.ScheduledJob;
-import io.quorate.leader.Candidate;
-import io.quorate.lock.DistributedLock;
-import io.quorate.lock.DistributedReadWriteLock;
-import io.quorate.lock.DistributedSemaphore;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Generation;
 import java.time.Duration;
@@ -56,12 +50,12 @@ final class InitialState {
     private static final int MAX_POLLS = 100;
 
     /** The recipes that join again if their ticket is deleted. Only closing them removes them. */
-    private static final List<Key> PARTICIPANTS =
-            List.of(Candidate.ROOT, Membership.ROOT, ServiceRegistration.ROOT, ScheduledJob.QUEUES, ShardOwner.ROOT);
+    private static final List<Key> PARTICIPANTS = List.of(
+            RecipeRoots.LEADERS, RecipeRoots.GROUPS, ServiceRegistration.ROOT, RecipeRoots.JOB_QUEUES, ShardOwner.ROOT);
 
     /** The recipes whose holders do not join again, so deleting a ticket releases what a test still holds. */
-    private static final List<Key> HELD = List.of(
-            DistributedLock.ROOT, DistributedReadWriteLock.ROOT, DistributedSemaphore.ROOT, DistributedBarrier.ROOT);
+    private static final List<Key> HELD =
+            List.of(RecipeRoots.LOCKS, RecipeRoots.READ_WRITE_LOCKS, RecipeRoots.SEMAPHORES, DistributedBarrier.ROOT);
 
     private static final String RESILIENCE4J = "io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry";
 
@@ -166,10 +160,10 @@ final class InitialState {
      * also records which due times have run, so writing the captured value back would repeat those runs.
      */
     private void resetJobs() throws InterruptedException {
-        try (var jobs = ScheduledJob.watchAll(client.getObject())) {
+        try (var jobs = client.getObject().admin().watchJobs()) {
             for (Map.Entry<String, JobSnapshot> job : jobs.await(TIMEOUT).entrySet()) {
                 if (job.getValue().pause().isPresent() || !job.getValue().runs().isEmpty()) {
-                    commit(Commit.builder().delete(RecipeKeys.of(ScheduledJob.ROOT, job.getKey())));
+                    commit(Commit.builder().delete(RecipeKeys.of(RecipeRoots.JOBS, job.getKey())));
                 }
             }
         }
@@ -225,13 +219,13 @@ final class InitialState {
         return !entry.key().isRoot()
                 && !entry.isSessionOwned()
                 && !isBelow(entry, PARTICIPANTS)
-                && !isBelow(entry, List.of(ScheduledJob.ROOT, Generation.KEY))
+                && !isBelow(entry, List.of(RecipeRoots.JOBS, Generation.KEY))
                 && !isConfiguration(entry);
     }
 
     /** Histories and other parts of configurations have roots of their own, with the same beginning. */
     private static boolean isConfiguration(Entry entry) {
-        return entry.key().toString().startsWith(ConfigPublisher.ROOT.toString());
+        return entry.key().toString().startsWith(RecipeRoots.CONFIGS.toString());
     }
 
     private static boolean isBelow(Entry entry, List<Key> roots) {

@@ -5,14 +5,9 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.config.storage.ConfigKeys;
 import io.quorate.config.storage.PortableConfig;
-import io.quorate.group.Membership;
-import io.quorate.job.ScheduledJob;
-import io.quorate.leader.LeaderElection;
-import io.quorate.lock.DistributedLock;
-import io.quorate.lock.DistributedReadWriteLock;
-import io.quorate.lock.DistributedSemaphore;
 import io.quorate.queue.internal.StoredTask;
 import io.quorate.recipe.AuditLog;
+import io.quorate.recipe.RecipeRoots;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,12 +16,12 @@ final class RecipeEntries {
 
     /** The keys below which an entry without a value is only the queue of some tickets. */
     private static final List<Key> QUEUE_ROOTS = List.of(
-            DistributedLock.ROOT,
-            DistributedReadWriteLock.ROOT,
-            DistributedSemaphore.ROOT,
-            LeaderElection.ROOT,
-            Membership.ROOT,
-            ScheduledJob.QUEUES,
+            RecipeRoots.LOCKS,
+            RecipeRoots.READ_WRITE_LOCKS,
+            RecipeRoots.SEMAPHORES,
+            RecipeRoots.LEADERS,
+            RecipeRoots.GROUPS,
+            RecipeRoots.JOB_QUEUES,
             ConfigKeys.INSTANCES);
 
     private RecipeEntries() {}

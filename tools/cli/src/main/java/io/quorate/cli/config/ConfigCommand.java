@@ -17,6 +17,7 @@ import io.quorate.config.ConfigPublisher.Status;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.InvalidConfigException;
+import io.quorate.config.UpdateParts;
 import io.quorate.internal.Printable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -255,7 +256,7 @@ public final class ConfigCommand extends Subcommand.Group {
             }
             update = update.remove(key);
         }
-        if (update.changes().isEmpty()) {
+        if (UpdateParts.of(update).changes().isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(), "name something to change with KEY=VALUE or --remove, or apply a file");
         }

@@ -21,6 +21,7 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.config.InvalidConfigException;
 import io.quorate.config.Rollout;
 import io.quorate.config.RolloutWithdrawnException;
+import io.quorate.config.UpdateParts;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,8 @@ final class ConfigSender {
                 return checked(publisher.check(update));
             }
             Content from = base.isEmpty() ? before : ConfigCommand.read(publisher, base.getAsLong());
-            Difference planned = new Difference(before, new Content(0, update.applyTo(from.entries())));
+            Difference planned =
+                    new Difference(before, new Content(0, UpdateParts.of(update).applyTo(from.entries())));
             command.notices().changing("config", "history", name);
             return plan.isPresent() ? rollOut(quorate, update, planned) : published(publisher.publish(update), planned);
         } catch (ConfigRefusedException e) {

@@ -2,6 +2,7 @@ package io.quorate.cli.config;
 
 import io.quorate.cli.connect.Operator;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.UpdateParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +51,7 @@ final class PublishOptions {
             names = "--keep-history",
             paramLabel = "N",
             description = "How many revisions the history keeps from now on. At first it keeps "
-                    + ConfigUpdate.DEFAULT_HISTORY + ".")
+                    + UpdateParts.DEFAULT_HISTORY + ".")
     private @Nullable Integer history;
 
     @Option(names = "--new", description = "Creates a configuration although another one has a similar name.")

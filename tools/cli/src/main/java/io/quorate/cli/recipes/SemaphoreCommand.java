@@ -6,6 +6,7 @@ import io.quorate.cli.connect.Subcommand;
 import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
 import io.quorate.lock.DistributedSemaphore;
+import io.quorate.lock.LockWatchers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class SemaphoreCommand extends Subcommand.Group {
     int list() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             Map<String, QueueView> queues = Queues.read(quorate.admin().watchQueues(Kind.SEMAPHORE));
-            Map<String, Integer> overrides = Queues.read(DistributedSemaphore.watchOverrides(quorate));
+            Map<String, Integer> overrides = Queues.read(LockWatchers.permitOverrides(quorate));
             Set<String> names = new TreeSet<>(queues.keySet());
             names.addAll(overrides.keySet());
             List<Map<String, Object>> rows = new ArrayList<>();

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
-import io.quorate.leader.Candidate;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.Locked;
@@ -44,7 +44,7 @@ public final class AttributeParsers {
 
     /** Checks the name of a leadership or a job. A leading slash makes no other name. */
     static String recipeName(String text) {
-        return RecipeKeys.nameOf(Candidate.ROOT, RecipeKeys.of(Candidate.ROOT, text))
+        return RecipeKeys.nameOf(RecipeRoots.LEADERS, RecipeKeys.of(RecipeRoots.LEADERS, text))
                 .orElseThrow();
     }
 

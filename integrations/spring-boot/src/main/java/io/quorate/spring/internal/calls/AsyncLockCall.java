@@ -9,6 +9,7 @@ import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.recipe.UserCode;
 import io.quorate.spring.Locked;
 import java.time.Duration;
@@ -43,7 +44,7 @@ final class AsyncLockCall {
     AsyncLockCall(Quorate quorate, String name, AsyncCall call, MethodInvocation invocation, Executor callerContext) {
         this.context = quorate.context();
         this.lock = quorate.lock(name);
-        this.key = RecipeKeys.ofAnyName(context, DistributedLock.ROOT, name);
+        this.key = RecipeKeys.ofAnyName(context, RecipeRoots.LOCKS, name);
         this.call = call;
         this.invocation = invocation;
         this.callerContext = callerContext;

@@ -5,8 +5,8 @@ import io.quorate.Quorate;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.WaitQueue;
-import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.LockBusyException;
 import io.quorate.spring.Locked;
@@ -94,7 +94,7 @@ final class LockedMethod implements MethodInterceptor {
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         Quorate quorate = client.get();
         String name = lockName.of(call.getArguments());
-        Key key = RecipeKeys.ofAnyName(quorate.context(), DistributedLock.ROOT, name);
+        Key key = RecipeKeys.ofAnyName(quorate.context(), RecipeRoots.LOCKS, name);
         Optional<Lease> outer = calls.current().ofAsyncLock(key);
         if (outer.isPresent()) {
             // Asynchronous work owns its lease, and releases it.

@@ -1,8 +1,8 @@
 package io.quorate.spring.internal.imports;
 
 import io.quorate.InvalidKeyException;
-import io.quorate.config.ConfigPublisher;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spring.internal.client.StartException;
 import io.quorate.spring.internal.trial.RecordingSource;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ final class ImportLocation {
         String[] parts = location.getNonPrefixedValue(SCHEME).split("[?&]", -1);
         this.name = parts[0];
         try {
-            RecipeKeys.of(ConfigPublisher.ROOT, name);
+            RecipeKeys.of(RecipeRoots.CONFIGS, name);
         } catch (InvalidKeyException e) {
             throw invalid("has no valid name: " + e.getMessage());
         }

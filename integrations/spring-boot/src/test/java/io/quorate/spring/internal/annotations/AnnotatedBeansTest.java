@@ -11,6 +11,7 @@ import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Session;
@@ -204,8 +205,8 @@ final class AnnotatedBeansTest {
 
     private void awaitInstancesOfJobs(int count) {
         Session session = application.quorate().context().session().join();
-        eventually(() -> session.snapshot(ScheduledJob.QUEUES).join().entries().stream()
-                        .filter(entry -> entry.key().toString().startsWith(ScheduledJob.QUEUES + "/a/"))
+        eventually(() -> session.snapshot(RecipeRoots.JOB_QUEUES).join().entries().stream()
+                        .filter(entry -> entry.key().toString().startsWith(RecipeRoots.JOB_QUEUES + "/a/"))
                         .count()
                 == count);
     }

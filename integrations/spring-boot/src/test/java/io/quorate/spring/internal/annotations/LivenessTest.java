@@ -9,6 +9,7 @@ import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.LeaderOnly;
@@ -128,7 +129,7 @@ final class LivenessTest {
     @Test
     void annotatedJobLeavesItsQueue() {
         try (BareApplication shop = new BareApplication(Report.class).started()) {
-            WaitQueue queue = WaitQueue.builder("report", RecipeKeys.of(ScheduledJob.QUEUES, "report"))
+            WaitQueue queue = WaitQueue.builder("report", RecipeKeys.of(RecipeRoots.JOB_QUEUES, "report"))
                     .build(shop.quorate().context());
             Callable<Boolean> isEmpty = () ->
                     shop.quorate().context().call(queue::list).get().holders().isEmpty();

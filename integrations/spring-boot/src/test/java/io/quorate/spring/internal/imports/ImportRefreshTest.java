@@ -9,8 +9,8 @@ import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Rollout;
 import io.quorate.job.JobControl;
-import io.quorate.job.ScheduledJob;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeRoots;
 import io.quorate.spring.ClusterScheduled;
 import java.time.Duration;
 import java.util.HashMap;
@@ -434,7 +434,7 @@ final class ImportRefreshTest extends ImportFixture {
     private long instancesOfJob() throws InterruptedException {
         RecipeContext context = operator.context();
         return context.await("reading", () -> context.call(session -> session.snapshot(Key.ROOT))).entries().stream()
-                .filter(entry -> entry.isSessionOwned() && entry.key().startsWith(ScheduledJob.QUEUES))
+                .filter(entry -> entry.isSessionOwned() && entry.key().startsWith(RecipeRoots.JOB_QUEUES))
                 .count();
     }
 }
