@@ -161,12 +161,12 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
-        <artifactId>quorate-recipe-tests</artifactId>
+        <artifactId>quorate-testing-recipes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
-        <artifactId>quorate-test-support</artifactId>
+        <artifactId>quorate-testing-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -196,7 +196,7 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
-        <artifactId>quorate-test-postgres</artifactId>
+        <artifactId>quorate-testing-postgres</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -674,51 +674,7 @@
                 <excludes>
                   <exclude>@io.quorate.Incubating</exclude>
                   <exclude>@io.quorate.ForAuthors</exclude>
-                  <exclude>io.quorate.cli</exclude>
-                  <exclude>io.quorate.spring.internal.annotations</exclude>
-                  <exclude>io.quorate.spring.internal.aot</exclude>
-                  <exclude>io.quorate.spring.internal.calls</exclude>
-                  <exclude>io.quorate.spring.internal.client</exclude>
-                  <exclude>io.quorate.spring.internal.imports</exclude>
-                  <exclude>io.quorate.spring.internal.monitoring</exclude>
-                  <exclude>io.quorate.spring.internal.transactions</exclude>
-                  <exclude>io.quorate.spring.internal.trial</exclude>
-                  <exclude>io.quorate.cli.config</exclude>
-                  <exclude>io.quorate.cli.connect</exclude>
-                  <exclude>io.quorate.cli.output</exclude>
-                  <exclude>io.quorate.cli.process</exclude>
-                  <exclude>io.quorate.cli.recipes</exclude>
-                  <exclude>io.quorate.cli.server</exclude>
-                  <exclude>io.quorate.cli.transfer</exclude>
-                  <exclude>io.quorate.client</exclude>
-                  <exclude>io.quorate.internal</exclude>
-                  <exclude>io.quorate.backup.internal</exclude>
-                  <exclude>io.quorate.breaker.circuit</exclude>
-                  <exclude>io.quorate.breaker.sharing</exclude>
-                  <exclude>io.quorate.config.binding</exclude>
-                  <exclude>io.quorate.config.publishing</exclude>
-                  <exclude>io.quorate.config.storage</exclude>
-                  <exclude>io.quorate.config.watching</exclude>
-                  <exclude>io.quorate.queue.internal</exclude>
-                  <exclude>io.quorate.remote.internal.operation</exclude>
-                  <exclude>io.quorate.remote.internal.request</exclude>
-                  <exclude>io.quorate.remote.internal.session</exclude>
-                  <exclude>io.quorate.remote.internal.watch</exclude>
-                  <exclude>io.quorate.embedded.log</exclude>
-                  <exclude>io.quorate.embedded.log.disk</exclude>
-                  <exclude>io.quorate.embedded.log.snapshot</exclude>
-                  <exclude>io.quorate.embedded.member</exclude>
-                  <exclude>io.quorate.embedded.session</exclude>
-                  <exclude>io.quorate.embedded.transport</exclude>
-                  <exclude>io.quorate.embedded.transport.security</exclude>
-                  <exclude>io.quorate.embedded.transport.tcp</exclude>
-                  <exclude>io.quorate.embedded.transport.wire</exclude>
-                  <exclude>io.quorate.embedded.tree</exclude>
-                  <exclude>io.quorate.embedded.tree.codec</exclude>
-                  <exclude>io.quorate.embedded.tree.txn</exclude>
-                  <exclude>io.quorate.embedded.tree.validation</exclude>
-                  <exclude>io.quorate.embedded.zab</exclude>
-                  <exclude>io.quorate.embedded.zookeeper</exclude>
+                  <exclude>*.internal</exclude>
                 </excludes>
                 <!-- A minor release may add methods to the interfaces that Quorate implements. -->
                 <overrideCompatibilityChangeParameters>

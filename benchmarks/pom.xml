@@ -81,12 +81,12 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-test-postgres</artifactId>
+      <artifactId>quorate-testing-postgres</artifactId>
     </dependency>
     <dependency>
       <!-- Finds free ports. -->
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-test-support</artifactId>
+      <artifactId>quorate-testing-support</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>

@@ -61,7 +61,7 @@
       <dependencies>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-test-support</artifactId>
+          <artifactId>quorate-testing-support</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

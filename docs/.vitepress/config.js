@@ -9,8 +9,8 @@ const sources = sourcePages(base)
 
 const javadoc = [
   'recipes', 'backend-postgres', 'backend-embedded', 'backend-remote', 'spring-boot-starter', 'spring-cloud',
-  'testing-junit',
-  'spring-boot-test', 'micrometer', 'shedlock', 'resilience4j', 'spring-integration', 'inspector', 'backup', 'backend-kit',
+  'testing-junit', 'testing-spring',
+  'micrometer', 'shedlock', 'resilience4j', 'spring-integration', 'inspector', 'backup', 'backend-kit',
   'recipes-incubating',
 ].map((name) => ({ text: name, link: `/javadoc/quorate-${name}/index.html`, target: '_self' }))
 

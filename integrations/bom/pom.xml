@@ -90,7 +90,7 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
-        <artifactId>quorate-spring-boot-test</artifactId>
+        <artifactId>quorate-testing-spring</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -125,12 +125,12 @@
         </dependency>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-recipe-tests</artifactId>
+          <artifactId>quorate-testing-recipes</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-test-support</artifactId>
+          <artifactId>quorate-testing-support</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -74,7 +74,7 @@
       <dependencies>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-test-support</artifactId>
+          <artifactId>quorate-testing-support</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

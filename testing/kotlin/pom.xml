@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>quorate-kotlin-tests</artifactId>
+  <artifactId>quorate-testing-kotlin</artifactId>
   <name>Quorate tests in Kotlin</name>
   <description>Tests of an application in Kotlin: suspending functions, WebFlux, R2DBC, and data classes as configurations.</description>
 

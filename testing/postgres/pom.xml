@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>quorate-test-postgres</artifactId>
+  <artifactId>quorate-testing-postgres</artifactId>
 
   <name>Quorate test servers for PostgreSQL</name>
   <description>Starts PostgreSQL and PgBouncer for this project's own tests and benchmarks.</description>
@@ -48,7 +48,7 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-test-support</artifactId>
+      <artifactId>quorate-testing-support</artifactId>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>

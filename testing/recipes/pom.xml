@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>quorate-recipe-tests</artifactId>
+  <artifactId>quorate-testing-recipes</artifactId>
 
   <name>Quorate recipe tests</name>
   <description>The contracts of the recipes, which each backend runs, and most tests of the recipes on the model backend.</description>
@@ -44,7 +44,7 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-test-support</artifactId>
+      <artifactId>quorate-testing-support</artifactId>
     </dependency>
   </dependencies>
 

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>quorate-spring-boot-test</artifactId>
+  <artifactId>quorate-testing-spring</artifactId>
 
   <name>Quorate testing for Spring Boot</name>
   <description>Tests of Spring Boot applications on a quorum inside the test's process.</description>
@@ -154,7 +154,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <Automatic-Module-Name>io.quorate.spring.testing</Automatic-Module-Name>
+              <Automatic-Module-Name>io.quorate.testing.spring</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>
@@ -179,17 +179,17 @@
         </dependency>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-recipe-tests</artifactId>
+          <artifactId>quorate-testing-recipes</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-test-postgres</artifactId>
+          <artifactId>quorate-testing-postgres</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-test-support</artifactId>
+          <artifactId>quorate-testing-support</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>quorate-test-support</artifactId>
+  <artifactId>quorate-testing-support</artifactId>
 
   <name>Quorate test support</name>
   <description>Tools for this project's own tests: architecture rules, mutation of sources, seeds and free ports.</description>

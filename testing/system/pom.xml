@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>quorate-system-tests</artifactId>
+  <artifactId>quorate-testing-system</artifactId>
   <name>Quorate system tests</name>
   <description>Tests that need two backends: ZooKeeper's clients on the port of the embedded engine, alone and beside the engine's own clients.</description>
 
@@ -35,7 +35,7 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-recipe-tests</artifactId>
+      <artifactId>quorate-testing-recipes</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

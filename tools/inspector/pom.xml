@@ -92,7 +92,7 @@
         </dependency>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-test-support</artifactId>
+          <artifactId>quorate-testing-support</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -14,19 +14,19 @@ module io.quorate.backend.embedded {
     exports io.quorate.embedded;
 
     // The testing module causes faults between the parts of an ensemble.
-    exports io.quorate.embedded.log.disk to
+    exports io.quorate.embedded.internal.log.disk to
             io.quorate.testing.junit;
-    exports io.quorate.embedded.member to
+    exports io.quorate.embedded.internal.member to
             io.quorate.testing.junit;
-    exports io.quorate.embedded.session to
+    exports io.quorate.embedded.internal.session to
             io.quorate.testing.junit;
-    exports io.quorate.embedded.transport to
+    exports io.quorate.embedded.internal.transport to
             io.quorate.testing.junit;
-    exports io.quorate.embedded.tree to
+    exports io.quorate.embedded.internal.tree to
             io.quorate.testing.junit;
-    exports io.quorate.embedded.tree.txn to
+    exports io.quorate.embedded.internal.tree.txn to
             io.quorate.testing.junit;
-    exports io.quorate.embedded.zab to
+    exports io.quorate.embedded.internal.zab to
             io.quorate.testing.junit;
 
     uses BackupProvider;

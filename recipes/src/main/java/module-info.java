@@ -26,14 +26,14 @@ module io.quorate.recipes {
             io.quorate.spring,
             io.quorate.spring.cloud,
             io.quorate.spring.resilience4j,
-            io.quorate.spring.testing;
-    exports io.quorate.client to
+            io.quorate.testing.spring;
+    exports io.quorate.internal.client to
             io.quorate.backup;
-    exports io.quorate.config.storage to
+    exports io.quorate.config.internal.storage to
             io.quorate.backup;
     exports io.quorate.breaker;
     exports io.quorate.breaker.guard;
-    exports io.quorate.breaker.sharing to
+    exports io.quorate.breaker.internal.sharing to
             io.quorate.resilience4j;
     exports io.quorate.config;
     exports io.quorate.config.jackson;

@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.CircuitBreaker;
-import io.quorate.breaker.sharing.BreakerProjection;
-import io.quorate.client.AdminRequests;
-import io.quorate.client.PlaceSurvey;
+import io.quorate.breaker.internal.sharing.BreakerProjection;
 import io.quorate.config.ConfigPublisher;
-import io.quorate.config.storage.ConfigCatalog;
+import io.quorate.config.internal.storage.ConfigCatalog;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
+import io.quorate.internal.client.AdminRequests;
+import io.quorate.internal.client.PlaceSurvey;
 import io.quorate.job.JobProjection;
 import io.quorate.job.JobSnapshot;
 import io.quorate.lease.Contender;

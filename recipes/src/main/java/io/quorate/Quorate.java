@@ -3,13 +3,13 @@ package io.quorate;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.breaker.CircuitBreaker;
-import io.quorate.breaker.sharing.BreakerRegistry;
-import io.quorate.client.ClientLifecycle;
+import io.quorate.breaker.internal.sharing.BreakerRegistry;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
 import io.quorate.internal.Durations;
+import io.quorate.internal.client.ClientLifecycle;
 import io.quorate.job.JobControl;
 import io.quorate.job.JobRun;
 import io.quorate.job.JobSnapshot;

@@ -1,7 +1,7 @@
 package io.quorate.embedded;
 
-import io.quorate.embedded.transport.PeerAddress;
-import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.embedded.internal.transport.PeerAddress;
+import io.quorate.embedded.internal.zab.ZabConfig;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.quorate.embedded;
 
-import io.quorate.embedded.member.Lifecycle;
-import io.quorate.embedded.member.Member;
-import io.quorate.embedded.transport.tcp.TcpNetwork;
-import io.quorate.embedded.zab.MemberChange;
-import io.quorate.embedded.zab.MemberList;
+import io.quorate.embedded.internal.member.Lifecycle;
+import io.quorate.embedded.internal.member.Member;
+import io.quorate.embedded.internal.transport.tcp.TcpNetwork;
+import io.quorate.embedded.internal.zab.MemberChange;
+import io.quorate.embedded.internal.zab.MemberList;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
@@ -23,8 +23,8 @@ import org.slf4j.Logger;
  * be added for as long as it does not serve. The leader removes an observer that stays away. Neither can change the
  * quorum. The leader refuses a member that an operator has removed.
  *
- * <p>The member's loop calls {@code tick}, which makes one check per election timeout. Asking blocks, so a
- * network thread runs {@link #askVoters}, and reports through the atomic and the volatile field.
+ * <p>The member's loop calls {@code tick}, which makes one check per election timeout. Asking blocks, so a network
+ * thread runs {@link #askVoters}, and reports through the atomic and the volatile field.
  */
 final class AutomaticObservers {
 

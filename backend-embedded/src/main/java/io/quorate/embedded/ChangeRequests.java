@@ -2,11 +2,11 @@ package io.quorate.embedded;
 
 import static io.quorate.internal.Printable.printable;
 
-import io.quorate.embedded.member.Lifecycle;
-import io.quorate.embedded.member.Member;
-import io.quorate.embedded.session.ClosableEventLoop;
-import io.quorate.embedded.zab.MemberChange;
-import io.quorate.embedded.zab.MemberList;
+import io.quorate.embedded.internal.member.Lifecycle;
+import io.quorate.embedded.internal.member.Member;
+import io.quorate.embedded.internal.session.ClosableEventLoop;
+import io.quorate.embedded.internal.zab.MemberChange;
+import io.quorate.embedded.internal.zab.MemberList;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

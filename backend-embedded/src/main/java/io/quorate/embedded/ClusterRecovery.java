@@ -3,11 +3,11 @@ package io.quorate.embedded;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Incubating;
-import io.quorate.embedded.log.disk.StorageException;
-import io.quorate.embedded.member.DirectoryDisks;
-import io.quorate.embedded.member.Survivor;
-import io.quorate.embedded.session.EmbeddedBackend;
-import io.quorate.embedded.transport.PeerAddress;
+import io.quorate.embedded.internal.log.disk.StorageException;
+import io.quorate.embedded.internal.member.DirectoryDisks;
+import io.quorate.embedded.internal.member.Survivor;
+import io.quorate.embedded.internal.session.EmbeddedBackend;
+import io.quorate.embedded.internal.transport.PeerAddress;
 import io.quorate.spi.Generation;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.quorate.embedded;
 
-import io.quorate.embedded.zab.MemberList;
+import io.quorate.embedded.internal.zab.MemberList;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Member;
 import io.quorate.spi.BackendView.Role;

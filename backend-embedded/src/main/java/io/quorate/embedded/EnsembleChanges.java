@@ -1,12 +1,12 @@
 package io.quorate.embedded;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.embedded.session.ClosableEventLoop;
-import io.quorate.embedded.transport.PeerAddress;
-import io.quorate.embedded.transport.tcp.TcpNetwork;
-import io.quorate.embedded.zab.MemberChange;
-import io.quorate.embedded.zab.MemberList;
-import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.embedded.internal.session.ClosableEventLoop;
+import io.quorate.embedded.internal.transport.PeerAddress;
+import io.quorate.embedded.internal.transport.tcp.TcpNetwork;
+import io.quorate.embedded.internal.zab.MemberChange;
+import io.quorate.embedded.internal.zab.MemberList;
+import io.quorate.embedded.internal.zab.ZabConfig;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -2,7 +2,7 @@ package io.quorate.embedded;
 
 import static io.quorate.internal.Printable.printable;
 
-import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.embedded.internal.zab.ZabConfig;
 import io.quorate.internal.Durations;
 import io.quorate.spi.kit.BackendText;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.quorate.embedded;
 
-import io.quorate.embedded.member.Lifecycle;
-import io.quorate.embedded.member.Member;
-import io.quorate.embedded.zab.MemberList;
+import io.quorate.embedded.internal.member.Lifecycle;
+import io.quorate.embedded.internal.member.Member;
+import io.quorate.embedded.internal.zab.MemberList;
 import io.quorate.spi.BackendView;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.quorate.embedded;
 
-import io.quorate.embedded.transport.tcp.TcpNetwork;
+import io.quorate.embedded.internal.transport.tcp.TcpNetwork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.quorate.embedded;
 
 import io.quorate.Op;
-import io.quorate.embedded.member.Survivor;
-import io.quorate.embedded.zab.MemberChange;
-import io.quorate.embedded.zab.MemberList;
+import io.quorate.embedded.internal.member.Survivor;
+import io.quorate.embedded.internal.zab.MemberChange;
+import io.quorate.embedded.internal.zab.MemberList;
 import io.quorate.recipe.AuditLog;
 import io.quorate.recipe.AuditedAction;
 import io.quorate.spi.Backend;

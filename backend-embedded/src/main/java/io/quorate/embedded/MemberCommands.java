@@ -1,7 +1,7 @@
 package io.quorate.embedded;
 
-import io.quorate.embedded.transport.tcp.TcpSettings;
-import io.quorate.embedded.zab.MemberChange;
+import io.quorate.embedded.internal.transport.tcp.TcpSettings;
+import io.quorate.embedded.internal.zab.MemberChange;
 import io.quorate.spi.kit.ViewText;
 import java.time.Duration;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.quorate.embedded;
 import static io.quorate.embedded.EnsembleOptions.check;
 
 import io.quorate.Incubating;
-import io.quorate.embedded.transport.PeerAddress;
-import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.embedded.internal.transport.PeerAddress;
+import io.quorate.embedded.internal.zab.ZabConfig;
 import io.quorate.internal.Durations;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static io.quorate.embedded.Settings.MEMBER;
 import static io.quorate.embedded.Settings.PRINCIPAL;
 
 import io.quorate.Bytes;
-import io.quorate.embedded.transport.PeerAddress;
-import io.quorate.embedded.transport.security.OwnerOnly;
-import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.embedded.internal.transport.PeerAddress;
+import io.quorate.embedded.internal.transport.security.OwnerOnly;
+import io.quorate.embedded.internal.zab.ZabConfig;
 import io.quorate.internal.PlainText;
 import io.quorate.spi.kit.Bounds;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.quorate.embedded;
 
 import io.quorate.Incubating;
-import io.quorate.embedded.member.Alerts;
-import io.quorate.embedded.member.DiskMetrics;
-import io.quorate.embedded.member.Lifecycle;
-import io.quorate.embedded.member.Member;
-import io.quorate.embedded.zab.MemberList;
-import io.quorate.embedded.zab.RoleName;
+import io.quorate.embedded.internal.member.Alerts;
+import io.quorate.embedded.internal.member.DiskMetrics;
+import io.quorate.embedded.internal.member.Lifecycle;
+import io.quorate.embedded.internal.member.Member;
+import io.quorate.embedded.internal.zab.MemberList;
+import io.quorate.embedded.internal.zab.RoleName;
 import io.quorate.internal.Printable;
 import io.quorate.spi.BackendView;
 import java.time.Duration;

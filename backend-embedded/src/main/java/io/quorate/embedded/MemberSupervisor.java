@@ -1,14 +1,14 @@
 package io.quorate.embedded;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.embedded.member.EnsembleDirectory;
-import io.quorate.embedded.member.Lifecycle;
-import io.quorate.embedded.member.Member;
-import io.quorate.embedded.transport.AddressBook;
-import io.quorate.embedded.transport.BootstrapStatus;
-import io.quorate.embedded.transport.tcp.TcpNetwork;
-import io.quorate.embedded.zab.MemberList;
-import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.embedded.internal.member.EnsembleDirectory;
+import io.quorate.embedded.internal.member.Lifecycle;
+import io.quorate.embedded.internal.member.Member;
+import io.quorate.embedded.internal.transport.AddressBook;
+import io.quorate.embedded.internal.transport.BootstrapStatus;
+import io.quorate.embedded.internal.transport.tcp.TcpNetwork;
+import io.quorate.embedded.internal.zab.MemberList;
+import io.quorate.embedded.internal.zab.ZabConfig;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.BackendView;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.quorate.embedded;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.embedded.transport.PeerAddress;
+import io.quorate.embedded.internal.transport.PeerAddress;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.kit.BackendText;
 import java.util.concurrent.TimeUnit;

@@ -1,12 +1,12 @@
 package io.quorate.embedded;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.embedded.transport.PeerAddress;
-import io.quorate.embedded.transport.security.ClusterKey;
-import io.quorate.embedded.transport.security.PeerSecurity;
-import io.quorate.embedded.transport.security.TlsFiles;
-import io.quorate.embedded.transport.security.TlsSecurity;
-import io.quorate.embedded.zab.MemberList;
+import io.quorate.embedded.internal.transport.PeerAddress;
+import io.quorate.embedded.internal.transport.security.ClusterKey;
+import io.quorate.embedded.internal.transport.security.PeerSecurity;
+import io.quorate.embedded.internal.transport.security.TlsFiles;
+import io.quorate.embedded.internal.transport.security.TlsSecurity;
+import io.quorate.embedded.internal.zab.MemberList;
 import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.net.UnknownHostException;

@@ -1,7 +1,7 @@
 package io.quorate.embedded;
 
 import io.quorate.Incubating;
-import io.quorate.embedded.member.Member;
+import io.quorate.embedded.internal.member.Member;
 
 /**
  * The size of the replicated state on a member. The values are equal on all members that have applied the same writes.

@@ -1,6 +1,6 @@
 package io.quorate.embedded;
 
-import io.quorate.embedded.member.Member;
+import io.quorate.embedded.internal.member.Member;
 import io.quorate.spi.BackendView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.quorate.embedded;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
-import io.quorate.embedded.session.Environment;
+import io.quorate.embedded.internal.session.Environment;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;

@@ -2,9 +2,9 @@ package io.quorate.embedded;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Incubating;
-import io.quorate.embedded.transport.PeerAddress;
-import io.quorate.embedded.zookeeper.PortServer;
-import io.quorate.embedded.zookeeper.PortSettings;
+import io.quorate.embedded.internal.transport.PeerAddress;
+import io.quorate.embedded.internal.zookeeper.PortServer;
+import io.quorate.embedded.internal.zookeeper.PortSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -4,9 +4,9 @@ import static io.quorate.embedded.EnsembleOptions.check;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Incubating;
-import io.quorate.embedded.member.RemovalDelays;
-import io.quorate.embedded.zookeeper.PortAccess;
-import io.quorate.embedded.zookeeper.PortSettings;
+import io.quorate.embedded.internal.member.RemovalDelays;
+import io.quorate.embedded.internal.zookeeper.PortAccess;
+import io.quorate.embedded.internal.zookeeper.PortSettings;
 import io.quorate.internal.Durations;
 import io.quorate.spi.kit.BackendText;
 import java.time.Duration;

@@ -23,15 +23,15 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "org.jspecify.annotations");
     private static final Set<String> CLOCK_READERS = Set.of(
             "io.quorate.embedded.Host",
-            "io.quorate.embedded.session.Environment",
+            "io.quorate.embedded.internal.session.Environment",
             "io.quorate.embedded.ClusterRecovery");
     private static final Set<String> THREAD_OWNERS = Set.of(
             "io.quorate.embedded.ScheduledBackups",
-            "io.quorate.embedded.member.EnsembleLoop",
-            "io.quorate.embedded.member.StorageThreads",
-            "io.quorate.embedded.session.EventLoopThreads",
-            "io.quorate.embedded.transport.tcp.TransportThreads",
-            "io.quorate.embedded.zookeeper.PortServer");
+            "io.quorate.embedded.internal.member.EnsembleLoop",
+            "io.quorate.embedded.internal.member.StorageThreads",
+            "io.quorate.embedded.internal.session.EventLoopThreads",
+            "io.quorate.embedded.internal.transport.tcp.TransportThreads",
+            "io.quorate.embedded.internal.zookeeper.PortServer");
     private static final Set<String> RANDOM_SOURCES = Set.of(
             "io.quorate.embedded.EmbeddedEnsemble",
             "io.quorate.embedded.EnsembleMember",
@@ -41,15 +41,15 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     protected Set<String> sleepers() {
         return Set.of(
                 // These park until work arrives or a deadline passes.
-                "io.quorate.embedded.member.EnsembleLoop",
-                "io.quorate.embedded.session.SharedEventLoop",
+                "io.quorate.embedded.internal.member.EnsembleLoop",
+                "io.quorate.embedded.internal.session.SharedEventLoop",
                 // These poll or retry real threads, name servers and sockets.
                 "io.quorate.embedded.Host",
                 "io.quorate.embedded.OwnName",
-                "io.quorate.embedded.transport.tcp.AddressChecks",
-                "io.quorate.embedded.transport.tcp.ClusterStart",
-                "io.quorate.embedded.transport.tcp.TcpNetwork",
-                "io.quorate.embedded.zookeeper.PortServer");
+                "io.quorate.embedded.internal.transport.tcp.AddressChecks",
+                "io.quorate.embedded.internal.transport.tcp.ClusterStart",
+                "io.quorate.embedded.internal.transport.tcp.TcpNetwork",
+                "io.quorate.embedded.internal.zookeeper.PortServer");
     }
 
     @Override
@@ -76,7 +76,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     void storageKnowsOnlyTheProtocol() {
         check(classes()
                 .that()
-                .resideInAPackage("io.quorate.embedded.log..")
+                .resideInAPackage("io.quorate.embedded.internal.log..")
                 .and()
                 .doNotHaveSimpleName("package-info")
                 // It decodes transactions for quorate log dump.
@@ -86,8 +86,8 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "java..",
-                        "io.quorate.embedded.log..",
-                        "io.quorate.embedded.zab",
+                        "io.quorate.embedded.internal.log..",
+                        "io.quorate.embedded.internal.zab",
                         "io.quorate.internal",
                         "org.slf4j",
                         "org.jspecify.annotations")

@@ -2,10 +2,10 @@ package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.member.Member;
-import io.quorate.embedded.member.SteppedEnsemble;
-import io.quorate.embedded.zab.MemberChange;
-import io.quorate.embedded.zab.MemberList;
+import io.quorate.embedded.internal.member.Member;
+import io.quorate.embedded.internal.member.SteppedEnsemble;
+import io.quorate.embedded.internal.zab.MemberChange;
+import io.quorate.embedded.internal.zab.MemberList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.embedded.member.Member;
-import io.quorate.embedded.member.SteppedEnsemble;
-import io.quorate.embedded.session.SteppedEventLoops;
-import io.quorate.embedded.zab.MemberChange;
-import io.quorate.embedded.zab.MemberList;
+import io.quorate.embedded.internal.member.Member;
+import io.quorate.embedded.internal.member.SteppedEnsemble;
+import io.quorate.embedded.internal.session.SteppedEventLoops;
+import io.quorate.embedded.internal.zab.MemberChange;
+import io.quorate.embedded.internal.zab.MemberList;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

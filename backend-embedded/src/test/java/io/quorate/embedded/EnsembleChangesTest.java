@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.embedded.member.DirectoryDisks;
-import io.quorate.embedded.member.Survivor;
+import io.quorate.embedded.internal.member.DirectoryDisks;
+import io.quorate.embedded.internal.member.Survivor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.quorate.embedded;
 
-import io.quorate.embedded.log.disk.Disk;
-import io.quorate.embedded.log.disk.DiskFile;
-import io.quorate.embedded.log.disk.DiskFullException;
+import io.quorate.embedded.internal.log.disk.Disk;
+import io.quorate.embedded.internal.log.disk.DiskFile;
+import io.quorate.embedded.internal.log.disk.DiskFullException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

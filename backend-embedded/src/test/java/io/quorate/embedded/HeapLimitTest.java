@@ -8,7 +8,7 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.TooLargeException;
-import io.quorate.embedded.session.Environment;
+import io.quorate.embedded.internal.session.Environment;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;

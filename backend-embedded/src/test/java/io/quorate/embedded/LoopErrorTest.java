@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.member.EnsembleLoop;
-import io.quorate.embedded.member.Member;
-import io.quorate.embedded.session.Environment;
-import io.quorate.embedded.transport.InMemoryNetwork;
-import io.quorate.embedded.transport.tcp.TcpNetwork;
+import io.quorate.embedded.internal.member.EnsembleLoop;
+import io.quorate.embedded.internal.member.Member;
+import io.quorate.embedded.internal.session.Environment;
+import io.quorate.embedded.internal.transport.InMemoryNetwork;
+import io.quorate.embedded.internal.transport.tcp.TcpNetwork;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Ticker;
 import java.nio.file.Path;

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
-import io.quorate.embedded.session.Environment;
-import io.quorate.embedded.transport.tcp.RefusingThreads;
-import io.quorate.embedded.transport.tcp.TcpNetwork;
+import io.quorate.embedded.internal.session.Environment;
+import io.quorate.embedded.internal.transport.tcp.RefusingThreads;
+import io.quorate.embedded.internal.transport.tcp.TcpNetwork;
 import io.quorate.spi.Backend;
 import io.quorate.spi.SessionOptions;
 import io.quorate.support.Gate;

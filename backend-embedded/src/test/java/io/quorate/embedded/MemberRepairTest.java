@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.embedded.session.Environment;
+import io.quorate.embedded.internal.session.Environment;
 import io.quorate.support.Gate;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.quorate.embedded;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.Bytes;
-import io.quorate.embedded.session.Environment;
-import io.quorate.embedded.transport.tcp.TcpNetwork;
+import io.quorate.embedded.internal.session.Environment;
+import io.quorate.embedded.internal.transport.tcp.TcpNetwork;
 import io.quorate.spi.BackendView;
 import io.quorate.support.FreePorts;
 import java.io.IOException;

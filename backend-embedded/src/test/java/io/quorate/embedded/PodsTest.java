@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.embedded.ClusterRecovery.Risk;
-import io.quorate.embedded.transport.security.PeerCertificate;
+import io.quorate.embedded.internal.transport.security.PeerCertificate;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Role;
 import io.quorate.support.CertificateAuthority;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Bytes;
 import io.quorate.embedded.ClusterRecovery.Risk;
-import io.quorate.embedded.member.DirectoryDisks;
-import io.quorate.embedded.member.EnsembleDirectory;
-import io.quorate.embedded.member.StoredMember;
-import io.quorate.embedded.tree.txn.NodeChange;
+import io.quorate.embedded.internal.member.DirectoryDisks;
+import io.quorate.embedded.internal.member.EnsembleDirectory;
+import io.quorate.embedded.internal.member.StoredMember;
+import io.quorate.embedded.internal.tree.txn.NodeChange;
 import io.quorate.spi.Generation;
 import java.io.IOException;
 import java.net.ServerSocket;

@@ -1,6 +1,6 @@
 package io.quorate.embedded;
 
-import io.quorate.embedded.session.Environment;
+import io.quorate.embedded.internal.session.Environment;
 import io.quorate.recipes.testing.FilledLimit;
 import io.quorate.recipes.testing.Limit;
 import io.quorate.recipes.testing.RefusalContract;

@@ -5,7 +5,7 @@ import static io.quorate.embedded.TestCertificates.withSecurity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.embedded.transport.PeerAddress;
+import io.quorate.embedded.internal.transport.PeerAddress;
 import io.quorate.support.Full;
 import java.io.DataInputStream;
 import java.io.IOException;

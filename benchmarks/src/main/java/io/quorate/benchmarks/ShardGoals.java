@@ -2,8 +2,8 @@ package io.quorate.benchmarks;
 
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
-import io.quorate.embedded.session.ClientSession;
-import io.quorate.embedded.session.Interference;
+import io.quorate.embedded.internal.session.ClientSession;
+import io.quorate.embedded.internal.session.Interference;
 import io.quorate.shard.ShardOwner;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

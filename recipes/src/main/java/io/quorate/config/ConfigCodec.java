@@ -1,7 +1,7 @@
 package io.quorate.config;
 
 import io.quorate.Incubating;
-import io.quorate.config.binding.RecordCodec;
+import io.quorate.config.internal.binding.RecordCodec;
 import java.util.Map;
 
 /**

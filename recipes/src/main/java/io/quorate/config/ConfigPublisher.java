@@ -13,7 +13,7 @@ import io.quorate.SessionClosedException;
 import io.quorate.SessionId;
 import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
-import io.quorate.config.publishing.StoredPublisher;
+import io.quorate.config.internal.publishing.StoredPublisher;
 import io.quorate.internal.Printable;
 import io.quorate.recipe.RecipeHost;
 import java.time.Instant;

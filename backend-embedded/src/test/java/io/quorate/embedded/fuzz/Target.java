@@ -1,11 +1,11 @@
 package io.quorate.embedded.fuzz;
 
 import io.quorate.embedded.ConfigInputs;
-import io.quorate.embedded.log.LogInputs;
-import io.quorate.embedded.member.DirectoryInputs;
-import io.quorate.embedded.transport.wire.TransportInputs;
-import io.quorate.embedded.tree.TreeInputs;
-import io.quorate.embedded.zookeeper.ClientInputs;
+import io.quorate.embedded.internal.log.LogInputs;
+import io.quorate.embedded.internal.member.DirectoryInputs;
+import io.quorate.embedded.internal.transport.wire.TransportInputs;
+import io.quorate.embedded.internal.tree.TreeInputs;
+import io.quorate.embedded.internal.zookeeper.ClientInputs;
 import java.util.function.Consumer;
 
 /** A function that reads untrusted bytes. Any exception is a failure. */

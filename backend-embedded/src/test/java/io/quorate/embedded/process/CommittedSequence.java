@@ -1,10 +1,10 @@
 package io.quorate.embedded.process;
 
 import io.quorate.Key;
-import io.quorate.embedded.log.SegmentRecords;
+import io.quorate.embedded.internal.log.SegmentRecords;
+import io.quorate.embedded.internal.zab.LogRecord;
 import io.quorate.embedded.sim.Oracle;
 import io.quorate.embedded.sim.PropertyViolated;
-import io.quorate.embedded.zab.LogRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.embedded.process;
 
+import io.quorate.embedded.internal.zab.ZabConfig;
 import io.quorate.embedded.process.FaultInjection.Kind;
-import io.quorate.embedded.zab.ZabConfig;
 import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;

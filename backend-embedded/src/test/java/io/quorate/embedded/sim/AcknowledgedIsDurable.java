@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.Message;
+import io.quorate.embedded.internal.zab.Message;
 
 /** R2: a member acknowledges only records on its disk. */
 final class AcknowledgedIsDurable extends Property {

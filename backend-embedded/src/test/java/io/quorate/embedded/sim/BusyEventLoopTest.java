@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Commit;
 import io.quorate.Key;
-import io.quorate.embedded.member.RuntimeFlaw;
+import io.quorate.embedded.internal.member.RuntimeFlaw;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.member.HeapBudget;
-import io.quorate.embedded.session.ClientSession;
-import io.quorate.embedded.session.EmbeddedBackend;
-import io.quorate.embedded.session.FrontEnd;
-import io.quorate.embedded.session.Interference;
-import io.quorate.embedded.session.Timers;
+import io.quorate.embedded.internal.member.HeapBudget;
+import io.quorate.embedded.internal.session.ClientSession;
+import io.quorate.embedded.internal.session.EmbeddedBackend;
+import io.quorate.embedded.internal.session.FrontEnd;
+import io.quorate.embedded.internal.session.Interference;
+import io.quorate.embedded.internal.session.Timers;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.EventLoop;

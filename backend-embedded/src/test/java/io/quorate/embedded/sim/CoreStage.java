@@ -1,8 +1,8 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.Event;
-import io.quorate.embedded.zab.LogPoint;
-import io.quorate.embedded.zab.ZabPeer;
+import io.quorate.embedded.internal.zab.Event;
+import io.quorate.embedded.internal.zab.LogPoint;
+import io.quorate.embedded.internal.zab.ZabPeer;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.EpochPromise;
-import io.quorate.embedded.zab.LogPoint;
-import io.quorate.embedded.zab.LogRecord;
+import io.quorate.embedded.internal.zab.EpochPromise;
+import io.quorate.embedded.internal.zab.LogPoint;
+import io.quorate.embedded.internal.zab.LogRecord;
 import java.util.List;
 
 /** The data on a member's disk after a power failure. */

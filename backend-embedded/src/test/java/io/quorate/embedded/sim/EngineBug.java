@@ -26,6 +26,7 @@ enum EngineBug {
     final List<Mutation> mutations;
 
     EngineBug(String source, String right, String wrong) {
-        this.mutations = Mutation.in("backend-embedded/src/main/java/io/quorate/embedded/", source, right, wrong);
+        this.mutations =
+                Mutation.in("backend-embedded/src/main/java/io/quorate/embedded/internal/", source, right, wrong);
     }
 }

@@ -1,12 +1,12 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.log.disk.SimulatedDisk;
-import io.quorate.embedded.member.RecordedImage;
-import io.quorate.embedded.member.RuntimeFlaw;
-import io.quorate.embedded.member.SteppedStore;
-import io.quorate.embedded.zab.EpochPromise;
-import io.quorate.embedded.zab.LogPoint;
-import io.quorate.embedded.zab.LogRecord;
+import io.quorate.embedded.internal.log.disk.SimulatedDisk;
+import io.quorate.embedded.internal.member.RecordedImage;
+import io.quorate.embedded.internal.member.RuntimeFlaw;
+import io.quorate.embedded.internal.member.SteppedStore;
+import io.quorate.embedded.internal.zab.EpochPromise;
+import io.quorate.embedded.internal.zab.LogPoint;
+import io.quorate.embedded.internal.zab.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

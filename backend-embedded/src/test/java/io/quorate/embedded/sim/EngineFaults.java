@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.MemberChange;
+import io.quorate.embedded.internal.zab.MemberChange;
 import java.util.Arrays;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.quorate.embedded.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.embedded.member.RuntimeFlaw;
+import io.quorate.embedded.internal.member.RuntimeFlaw;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,7 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.transport.PeerMessage;
-import io.quorate.embedded.transport.Transport;
+import io.quorate.embedded.internal.transport.PeerMessage;
+import io.quorate.embedded.internal.transport.Transport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.member.RuntimeFlaw;
+import io.quorate.embedded.internal.member.RuntimeFlaw;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.embedded.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.member.RuntimeFlaw;
+import io.quorate.embedded.internal.member.RuntimeFlaw;
 import io.quorate.support.Seeds;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.LogPoint;
-import io.quorate.embedded.zab.Message;
-import io.quorate.embedded.zab.RoleName;
+import io.quorate.embedded.internal.zab.LogPoint;
+import io.quorate.embedded.internal.zab.Message;
+import io.quorate.embedded.internal.zab.RoleName;
 
 /** I8: a member reports only epochs and records on its disk, and never returns to an older epoch. */
 final class EpochsOnDisk extends Property {

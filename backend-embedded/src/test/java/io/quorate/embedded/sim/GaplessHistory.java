@@ -1,7 +1,7 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.LogPoint;
-import io.quorate.embedded.zab.LogRecord;
+import io.quorate.embedded.internal.zab.LogPoint;
+import io.quorate.embedded.internal.zab.LogRecord;
 
 /** I9: a log has no gap. */
 final class GaplessHistory extends LogProperty {

@@ -1,7 +1,7 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.LogRecord;
-import io.quorate.embedded.zab.Roster;
+import io.quorate.embedded.internal.zab.LogRecord;
+import io.quorate.embedded.internal.zab.Roster;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

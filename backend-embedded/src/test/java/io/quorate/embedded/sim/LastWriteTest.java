@@ -2,7 +2,7 @@ package io.quorate.embedded.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.zab.ZabPeer;
+import io.quorate.embedded.internal.zab.ZabPeer;
 import io.quorate.support.Seeds;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,7 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.LogPoint;
-import io.quorate.embedded.zab.LogRecord;
+import io.quorate.embedded.internal.zab.LogPoint;
+import io.quorate.embedded.internal.zab.LogRecord;
 
 /** A property of each record in a durable log and its predecessor. */
 abstract class LogProperty extends Property {

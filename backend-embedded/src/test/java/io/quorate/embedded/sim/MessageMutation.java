@@ -1,8 +1,8 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.member.RuntimeFlaw;
-import io.quorate.embedded.transport.PeerMessage;
-import io.quorate.embedded.tree.txn.Request;
+import io.quorate.embedded.internal.member.RuntimeFlaw;
+import io.quorate.embedded.internal.transport.PeerMessage;
+import io.quorate.embedded.internal.tree.txn.Request;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

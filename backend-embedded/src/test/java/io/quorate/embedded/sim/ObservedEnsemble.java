@@ -1,12 +1,12 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.Admission;
-import io.quorate.embedded.zab.LogPoint;
-import io.quorate.embedded.zab.LogRecord;
-import io.quorate.embedded.zab.Message;
-import io.quorate.embedded.zab.RecordType;
-import io.quorate.embedded.zab.RoleName;
-import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.embedded.internal.zab.Admission;
+import io.quorate.embedded.internal.zab.LogPoint;
+import io.quorate.embedded.internal.zab.LogRecord;
+import io.quorate.embedded.internal.zab.Message;
+import io.quorate.embedded.internal.zab.RecordType;
+import io.quorate.embedded.internal.zab.RoleName;
+import io.quorate.embedded.internal.zab.ZabConfig;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.ZabPeer;
+import io.quorate.embedded.internal.zab.ZabPeer;
 
 /** The state of a simulated member that the properties check. */
 interface ObservedMember {

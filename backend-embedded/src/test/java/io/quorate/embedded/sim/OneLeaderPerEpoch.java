@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.LogRecord;
+import io.quorate.embedded.internal.zab.LogRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

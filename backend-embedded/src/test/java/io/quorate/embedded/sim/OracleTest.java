@@ -2,13 +2,13 @@ package io.quorate.embedded.sim;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.embedded.tree.codec.TxnCodec;
-import io.quorate.embedded.tree.txn.NodeChange;
-import io.quorate.embedded.tree.txn.NodeKind;
-import io.quorate.embedded.tree.txn.Result;
-import io.quorate.embedded.tree.txn.Txn;
-import io.quorate.embedded.zab.LogRecord;
-import io.quorate.embedded.zab.RecordType;
+import io.quorate.embedded.internal.tree.codec.TxnCodec;
+import io.quorate.embedded.internal.tree.txn.NodeChange;
+import io.quorate.embedded.internal.tree.txn.NodeKind;
+import io.quorate.embedded.internal.tree.txn.Result;
+import io.quorate.embedded.internal.tree.txn.Txn;
+import io.quorate.embedded.internal.zab.LogRecord;
+import io.quorate.embedded.internal.zab.RecordType;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,7 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.LogRecord;
-import io.quorate.embedded.zab.Message;
+import io.quorate.embedded.internal.zab.LogRecord;
+import io.quorate.embedded.internal.zab.Message;
 import java.util.List;
 import java.util.function.Supplier;
 

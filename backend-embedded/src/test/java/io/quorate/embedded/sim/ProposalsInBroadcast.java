@@ -1,8 +1,8 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.LogRecord;
-import io.quorate.embedded.zab.Phase;
-import io.quorate.embedded.zab.RecordType;
+import io.quorate.embedded.internal.zab.LogRecord;
+import io.quorate.embedded.internal.zab.Phase;
+import io.quorate.embedded.internal.zab.RecordType;
 import java.util.List;
 
 /** B3: a leader proposes transactions only once its epoch is established. */

@@ -178,6 +178,6 @@ enum ProtocolBug {
 
     /** Creates a mistake with one or several changes. Each has a source, the right code, and the wrong code. */
     ProtocolBug(String... changes) {
-        this.mutations = Mutation.in("backend-embedded/src/main/java/io/quorate/embedded/zab/", changes);
+        this.mutations = Mutation.in("backend-embedded/src/main/java/io/quorate/embedded/internal/zab/", changes);
     }
 }

@@ -1,10 +1,10 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.Event;
-import io.quorate.embedded.zab.MemberChange;
-import io.quorate.embedded.zab.RoleName;
-import io.quorate.embedded.zab.ZabConfig;
-import io.quorate.embedded.zab.ZabPeer;
+import io.quorate.embedded.internal.zab.Event;
+import io.quorate.embedded.internal.zab.MemberChange;
+import io.quorate.embedded.internal.zab.RoleName;
+import io.quorate.embedded.internal.zab.ZabConfig;
+import io.quorate.embedded.internal.zab.ZabPeer;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

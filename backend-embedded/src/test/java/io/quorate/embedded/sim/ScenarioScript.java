@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.log.DiskStage;
+import io.quorate.embedded.internal.log.DiskStage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

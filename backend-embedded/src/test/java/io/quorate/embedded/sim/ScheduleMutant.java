@@ -3,7 +3,7 @@ package io.quorate.embedded.sim;
 import io.quorate.Quorate;
 import io.quorate.backup.Backups;
 import io.quorate.embedded.EmbeddedEnsemble;
-import io.quorate.embedded.member.RuntimeFlaw;
+import io.quorate.embedded.internal.member.RuntimeFlaw;
 import io.quorate.embedded.sim.recipes.BackupRun;
 import io.quorate.embedded.sim.recipes.RecipeBug;
 import io.quorate.embedded.sim.recipes.RecipeRun;

@@ -10,7 +10,7 @@ import io.quorate.Op;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
-import io.quorate.embedded.tree.txn.Txn;
+import io.quorate.embedded.internal.tree.txn.Txn;
 import io.quorate.spi.Listing;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Read;

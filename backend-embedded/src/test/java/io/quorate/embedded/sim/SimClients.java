@@ -1,8 +1,8 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.Event;
-import io.quorate.embedded.zab.LogRecord;
-import io.quorate.embedded.zab.RecordType;
+import io.quorate.embedded.internal.zab.Event;
+import io.quorate.embedded.internal.zab.LogRecord;
+import io.quorate.embedded.internal.zab.RecordType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,14 +1,14 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.DurableState;
-import io.quorate.embedded.zab.EpochPromise;
-import io.quorate.embedded.zab.Event;
-import io.quorate.embedded.zab.History;
-import io.quorate.embedded.zab.LogPoint;
-import io.quorate.embedded.zab.LogRecord;
-import io.quorate.embedded.zab.RecordType;
-import io.quorate.embedded.zab.Roster;
-import io.quorate.embedded.zab.StorageCompletion;
+import io.quorate.embedded.internal.zab.DurableState;
+import io.quorate.embedded.internal.zab.EpochPromise;
+import io.quorate.embedded.internal.zab.Event;
+import io.quorate.embedded.internal.zab.History;
+import io.quorate.embedded.internal.zab.LogPoint;
+import io.quorate.embedded.internal.zab.LogRecord;
+import io.quorate.embedded.internal.zab.RecordType;
+import io.quorate.embedded.internal.zab.Roster;
+import io.quorate.embedded.internal.zab.StorageCompletion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

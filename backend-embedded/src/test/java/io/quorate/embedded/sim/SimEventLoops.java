@@ -1,8 +1,8 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.member.RuntimeFlaw;
-import io.quorate.embedded.session.ClosableEventLoop;
-import io.quorate.embedded.session.SteppedEventLoops;
+import io.quorate.embedded.internal.member.RuntimeFlaw;
+import io.quorate.embedded.internal.session.ClosableEventLoop;
+import io.quorate.embedded.internal.session.SteppedEventLoops;
 import io.quorate.spi.Ticker;
 import java.util.Deque;
 import java.util.function.IntUnaryOperator;

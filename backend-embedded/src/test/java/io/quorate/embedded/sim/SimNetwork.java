@@ -1,7 +1,7 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.Event;
-import io.quorate.embedded.zab.Message;
+import io.quorate.embedded.internal.zab.Event;
+import io.quorate.embedded.internal.zab.Message;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.quorate.embedded.sim;
 
 import io.quorate.Entry;
 import io.quorate.Key;
-import io.quorate.embedded.member.RuntimeFlaw;
+import io.quorate.embedded.internal.member.RuntimeFlaw;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;

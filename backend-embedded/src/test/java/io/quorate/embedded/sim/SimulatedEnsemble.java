@@ -1,14 +1,14 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.Event;
-import io.quorate.embedded.zab.LogPoint;
-import io.quorate.embedded.zab.LogRecord;
-import io.quorate.embedded.zab.Message;
-import io.quorate.embedded.zab.Phase;
-import io.quorate.embedded.zab.RecordType;
-import io.quorate.embedded.zab.RoleName;
-import io.quorate.embedded.zab.ZabConfig;
-import io.quorate.embedded.zab.ZabPeer;
+import io.quorate.embedded.internal.zab.Event;
+import io.quorate.embedded.internal.zab.LogPoint;
+import io.quorate.embedded.internal.zab.LogRecord;
+import io.quorate.embedded.internal.zab.Message;
+import io.quorate.embedded.internal.zab.Phase;
+import io.quorate.embedded.internal.zab.RecordType;
+import io.quorate.embedded.internal.zab.RoleName;
+import io.quorate.embedded.internal.zab.ZabConfig;
+import io.quorate.embedded.internal.zab.ZabPeer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.member.RuntimeFlaw;
+import io.quorate.embedded.internal.member.RuntimeFlaw;
 import io.quorate.embedded.sim.recipes.ApplicationFault;
 import io.quorate.embedded.sim.recipes.BackupEvent;
 import io.quorate.embedded.sim.recipes.BackupRun;

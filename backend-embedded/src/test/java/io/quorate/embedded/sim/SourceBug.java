@@ -331,16 +331,16 @@ enum SourceBug {
 
     /** The tests, each for one kind of mistake. */
     enum Check {
-        CRASHES("log.CrashConsistencyTest"),
-        CRASHES_OF_A_BUSY_STORAGE("member.StoreRunTest"),
+        CRASHES("internal.log.CrashConsistencyTest"),
+        CRASHES_OF_A_BUSY_STORAGE("internal.member.StoreRunTest"),
         LAST_WRITE("sim.LastWriteTest"),
-        SCENARIOS("log.ScenarioTest"),
-        HISTORIES("tree.RandomHistoryTest"),
-        DIGEST("tree.DigestTest"),
-        ADMISSION("zab.AdmissionTest"),
-        ELECTION("zab.FastLeaderElectionPaperTest"),
-        PROTOCOL("zab.ZabPaperTest"),
-        FOLLOWER_COMMIT("zab.FollowerCommitTest"),
+        SCENARIOS("internal.log.ScenarioTest"),
+        HISTORIES("internal.tree.RandomHistoryTest"),
+        DIGEST("internal.tree.DigestTest"),
+        ADMISSION("internal.zab.AdmissionTest"),
+        ELECTION("internal.zab.FastLeaderElectionPaperTest"),
+        PROTOCOL("internal.zab.ZabPaperTest"),
+        FOLLOWER_COMMIT("internal.zab.FollowerCommitTest"),
         LEADERSHIP("sim.LeadershipTest"),
         SCHEDULES("sim.EngineSimulationTest");
 
@@ -379,6 +379,6 @@ enum SourceBug {
     /** Creates a mistake with one or several changes. Each has a source, the right code, and the wrong code. */
     SourceBug(Check check, String... changes) {
         this.check = check;
-        this.mutations = Mutation.in("backend-embedded/src/main/java/io/quorate/embedded/", changes);
+        this.mutations = Mutation.in("backend-embedded/src/main/java/io/quorate/embedded/internal/", changes);
     }
 }

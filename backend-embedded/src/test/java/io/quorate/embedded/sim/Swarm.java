@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.embedded.internal.zab.ZabConfig;
 
 /** The faults of one run and their frequencies: a random subset with random intensities. */
 final class Swarm implements Pace {

@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.member.RuntimeFlaw;
+import io.quorate.embedded.internal.member.RuntimeFlaw;
 import io.quorate.embedded.sim.recipes.RecipeRun;
 import io.quorate.support.Seeds;
 import java.util.function.LongFunction;

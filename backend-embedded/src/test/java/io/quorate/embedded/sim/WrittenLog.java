@@ -1,9 +1,9 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.zab.LogPoint;
-import io.quorate.embedded.zab.LogRecord;
-import io.quorate.embedded.zab.RecordType;
-import io.quorate.embedded.zab.Roster;
+import io.quorate.embedded.internal.zab.LogPoint;
+import io.quorate.embedded.internal.zab.LogRecord;
+import io.quorate.embedded.internal.zab.RecordType;
+import io.quorate.embedded.internal.zab.Roster;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -13,7 +13,7 @@ import io.github.resilience4j.circuitbreaker.event.CircuitBreakerOnStateTransiti
 import io.github.resilience4j.circuitbreaker.event.CircuitBreakerOnSuccessEvent;
 import io.quorate.breaker.CircuitBreaker.CallCounts;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
-import io.quorate.breaker.sharing.Sharing;
+import io.quorate.breaker.internal.sharing.Sharing;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.SerialExecutor;
 import io.quorate.spi.Ticker;

@@ -16,7 +16,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.github.resilience4j.core.registry",
                 "io.quorate",
                 "io.quorate.breaker",
-                "io.quorate.breaker.sharing",
+                "io.quorate.breaker.internal.sharing",
                 "io.quorate.internal",
                 "io.quorate.recipe",
                 "io.quorate.resilience4j",

@@ -5,7 +5,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.CommitFailedException;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
-import io.quorate.breaker.circuit.Circuit.Outcome;
+import io.quorate.breaker.internal.circuit.Circuit.Outcome;
 import io.quorate.recipe.Failures;
 import io.quorate.spi.BackendView;
 import java.util.Optional;

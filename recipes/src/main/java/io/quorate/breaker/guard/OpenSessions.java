@@ -1,6 +1,6 @@
 package io.quorate.breaker.guard;
 
-import io.quorate.breaker.circuit.CallbackLock;
+import io.quorate.breaker.internal.circuit.CallbackLock;
 import io.quorate.recipe.Timer;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;

@@ -1,8 +1,8 @@
 package io.quorate.config.jackson;
 
 import io.quorate.config.InvalidConfigException;
-import io.quorate.config.binding.TextValue;
-import io.quorate.config.binding.TextValue.Kind;
+import io.quorate.config.internal.binding.TextValue;
+import io.quorate.config.internal.binding.TextValue.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.quorate.config.jackson;
 
-import io.quorate.config.binding.Annotations;
+import io.quorate.config.internal.binding.Annotations;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;

@@ -7,7 +7,7 @@ import io.quorate.CommitFailedException;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
-import io.quorate.breaker.circuit.Circuit.Outcome;
+import io.quorate.breaker.internal.circuit.Circuit.Outcome;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Role;
 import java.time.Duration;

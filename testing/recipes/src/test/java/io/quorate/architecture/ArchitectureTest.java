@@ -18,7 +18,6 @@ import io.quorate.architecture.testing.ArchitectureRules;
 import io.quorate.breaker.guard.GuardedBackend;
 import io.quorate.spi.Ticker;
 import io.quorate.text.testing.PublicTextContract;
-import java.net.URISyntaxException;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -29,7 +28,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "io.quorate..", "org.slf4j..", "org.jspecify.annotations", "com.fasterxml.jackson..", "tools.jackson..");
     private static final Set<String> CLOCK_READERS = Set.of("io.quorate.spi.Ticker");
     private static final Set<String> THREAD_OWNERS =
-            Set.of("io.quorate.client.CallbackThreads", "io.quorate.spi.kit.SessionEventLoop");
+            Set.of("io.quorate.internal.client.CallbackThreads", "io.quorate.spi.kit.SessionEventLoop");
 
     /** The code that all recipes share. Every other package is a recipe, so a new one needs no change here. */
     private static final DescribedPredicate<JavaClass> SHARED = resideInAnyPackage(
@@ -37,7 +36,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "io.quorate.spi..",
             "io.quorate.recipe",
             "io.quorate.lease",
-            "io.quorate.client",
+            "io.quorate.internal.client",
             "io.quorate.internal");
 
     private static final DescribedPredicate<JavaClass> RECIPES =
@@ -76,13 +75,11 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
 
     @Test
     void sharedCodeKnowsNoRecipe() {
-        check(
-                noClasses()
-                        .that(SHARED.and(not(isEntryPoint())))
-                        .should()
-                        .dependOnClassesThat(RECIPES)
-                        .because(
-                                "shared code serves any recipe: let the recipe pass in what that code needs"));
+        check(noClasses()
+                .that(SHARED.and(not(isEntryPoint())))
+                .should()
+                .dependOnClassesThat(RECIPES)
+                .because("shared code serves any recipe: let the recipe pass in what that code needs"));
     }
 
     @Test
@@ -115,7 +112,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
 
     @Test
     void nothingButTheEntryPointsKnowsTheClient() {
-        DescribedPredicate<JavaClass> client = resideInAnyPackage("io.quorate.client");
+        DescribedPredicate<JavaClass> client = resideInAnyPackage("io.quorate.internal.client");
         check(noClasses()
                 .that(not(isEntryPoint().or(client)))
                 .should()
@@ -125,7 +122,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
 
     /** A recipe of a user has the same means as ours, apart from the text helpers. */
     @Test
-    void recipesUseOnlyExportedTypes() throws URISyntaxException {
+    void recipesUseOnlyExportedTypes() {
         Set<String> exported = exportedTypes().map(Class::getName).collect(Collectors.toSet());
         DescribedPredicate<JavaClass> hidden = describe(
                 "are not exported",

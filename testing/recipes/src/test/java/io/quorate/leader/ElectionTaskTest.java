@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.TimeoutExceededException;
-import io.quorate.client.TestContext;
+import io.quorate.internal.client.TestContext;
 import io.quorate.recipe.ModelClients;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeState;

@@ -3,7 +3,7 @@ package io.quorate.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.client.TestContext;
+import io.quorate.internal.client.TestContext;
 import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.Contender;
 import io.quorate.recipe.RecipeContext;

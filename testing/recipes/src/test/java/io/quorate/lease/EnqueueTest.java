@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Bytes;
 import io.quorate.Key;
-import io.quorate.client.ScriptedSession;
+import io.quorate.internal.client.ScriptedSession;
 import io.quorate.spi.Ticket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Quorate;
 import io.quorate.TimeoutExceededException;
-import io.quorate.client.ScriptedSession;
+import io.quorate.internal.client.ScriptedSession;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.ModelClients;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Key;
 import io.quorate.OwnershipLostException;
-import io.quorate.client.ScriptedSession;
-import io.quorate.client.TestContext;
+import io.quorate.internal.client.ScriptedSession;
+import io.quorate.internal.client.TestContext;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Ticket;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
-import io.quorate.client.ScriptedSession;
+import io.quorate.internal.client.ScriptedSession;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.AccessDeniedException;
 import io.quorate.Key;
-import io.quorate.client.ScriptedSession;
+import io.quorate.internal.client.ScriptedSession;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.WatchBatch;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.QuorateException;
-import io.quorate.client.ScriptedSession;
+import io.quorate.internal.client.ScriptedSession;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.WatchBatch;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Key;
 import io.quorate.SessionExpiredException;
-import io.quorate.client.ScriptedSession;
+import io.quorate.internal.client.ScriptedSession;
 import io.quorate.spi.Read;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.WatchBatch;

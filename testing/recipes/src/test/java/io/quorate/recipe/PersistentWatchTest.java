@@ -6,7 +6,7 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.QuorateException;
-import io.quorate.client.TestContext;
+import io.quorate.internal.client.TestContext;
 import io.quorate.spi.Session;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;

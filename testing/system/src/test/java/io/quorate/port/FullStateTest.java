@@ -10,7 +10,7 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleOptions;
 import io.quorate.embedded.ZooKeeperPort;
-import io.quorate.embedded.session.Environment;
+import io.quorate.embedded.internal.session.Environment;
 import io.quorate.queue.TaskQueue;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;

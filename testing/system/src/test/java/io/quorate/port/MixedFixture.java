@@ -2,8 +2,8 @@ package io.quorate.port;
 
 import io.quorate.Key;
 import io.quorate.SessionId;
-import io.quorate.embedded.session.ClientSession;
-import io.quorate.embedded.session.Interference;
+import io.quorate.embedded.internal.session.ClientSession;
+import io.quorate.embedded.internal.session.Interference;
 import io.quorate.remote.ZooKeeperFixture;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;

@@ -404,7 +404,9 @@ final class BackupContentTest extends TwoSites {
                         .get(0)
                         .replaced())
                 .startsWith("the entries saved in ");
-        assertThat(target.entries("/shop/~generation")).as("no sequence entries remain").hasSize(1);
+        assertThat(target.entries("/shop/~generation"))
+                .as("no sequence entries remain")
+                .hasSize(1);
     }
 
     @Test

@@ -32,16 +32,9 @@ final class CompatibilityPageTest {
     }
 
     @Test
-    void japicmpLeavesOutExactlyTheInternalPackages() throws IOException {
-        assertThat(find("<exclude>(io\\.quorate.*)</exclude>", Files.readString(ROOT.resolve("pom.xml"))))
-                .containsExactlyInAnyOrderElementsOf(packagesAfter("**Internal**", "## "));
-    }
-
-    @Test
     void everyLibraryChecksItsApi() throws IOException {
-        List<String> internal = packagesAfter("**Internal**", "## ");
         for (Path module : publishedModules()) {
-            if (!internal.containsAll(findInSources("(?m)^package (.*);", module))) {
+            if (!module.endsWith("tools/cli")) {
                 try (Stream<Path> files = Files.walk(module.resolve("src"))) {
                     assertThat(files.anyMatch(file -> file.endsWith("ApiTest.java")))
                             .as("%s needs a test: final class ApiTest extends ApiContract {}", module)
@@ -74,12 +67,13 @@ final class CompatibilityPageTest {
         return find("`(io\\.quorate[a-z0-9.]*)`", section).toList();
     }
 
-    /** Returns the published packages whose declaration follows a regular expression. */
+    /** Returns the packages of the API whose declaration follows a regular expression. */
     private static Set<String> packagesWith(String annotations) throws IOException {
         Set<String> packages = new TreeSet<>();
         for (Path module : publishedModules()) {
             packages.addAll(findInSources("(?m)" + annotations + "^package (.*);", module));
         }
+        packages.removeIf(name -> name.contains(".internal") || name.startsWith("io.quorate.cli"));
         return packages;
     }
 

@@ -73,7 +73,8 @@ public enum RecipeBug {
             "void failed(QuorateException cause) {"
                     + " Ticket former = parts.size() == 1 ? ticket : null;"
                     + " if (former != null && cause instanceof SessionExpiredException) {"
-                    + " context.session().thenAccept(next -> complete(List.of(new SessionAttempt(ClientQueues.of(context, next)).parts.get(0).own(former))));"
+                    + " context.session().thenAccept(next -> complete(List.of("
+                    + "new SessionAttempt(ClientQueues.of(context, next)).parts.get(0).own(former))));"
                     + " } else if (giveUp()) { retryOrFail(cause); } }"),
     /** A session does not report the gap after a disconnection. */
     GAP_IS_NOT_TOLD(
@@ -222,23 +223,23 @@ public enum RecipeBug {
         static final String SETTING = "recipes/lease/SettingWatch.java";
         static final String RULE = "recipes/lease/GrantRule.java";
         static final String REVOCATION = "recipes/lease/Revocation.java";
-        static final String GROUP = "backend-embedded/embedded/session/WatchGroup.java";
+        static final String GROUP = "backend-embedded/embedded/internal/session/WatchGroup.java";
         static final String REJOINING = "recipes/recipe/PersistentTicket.java";
         static final String TICKETS = "recipes/recipe/OrderedTickets.java";
         static final String FEED = "recipes/recipe/PersistentWatch.java";
-        static final String CONFIG_STORE = "recipes/config/storage/ConfigStore.java";
-        static final String PUBLISHER_CALL = "recipes/config/storage/PublisherCall.java";
-        static final String PUBLISH = "recipes/config/publishing/Publish.java";
-        static final String HEAD = "recipes/config/storage/Head.java";
-        static final String LOADER = "recipes/config/watching/RevisionLoader.java";
-        static final String HEALTH = "recipes/config/watching/HealthProbe.java";
-        static final String ROLLOUT = "recipes/config/publishing/RolloutRun.java";
+        static final String CONFIG_STORE = "recipes/config/internal/storage/ConfigStore.java";
+        static final String PUBLISHER_CALL = "recipes/config/internal/storage/PublisherCall.java";
+        static final String PUBLISH = "recipes/config/internal/publishing/Publish.java";
+        static final String HEAD = "recipes/config/internal/storage/Head.java";
+        static final String LOADER = "recipes/config/internal/watching/RevisionLoader.java";
+        static final String HEALTH = "recipes/config/internal/watching/HealthProbe.java";
+        static final String ROLLOUT = "recipes/config/internal/publishing/RolloutRun.java";
         static final String BACKUP = "tools/backup/backup/internal/Backup.java";
         static final String BACKUPS = "tools/backup/backup/internal/Transfers.java";
         static final String RESTORE = "tools/backup/backup/internal/Restore.java";
         static final String MOVE = "tools/backup/backup/internal/Move.java";
-        static final String SESSION_CORE = "backend-embedded/embedded/session/SessionCore.java";
-        static final String DELIVERIES = "backend-embedded/embedded/session/WatchDeliveries.java";
+        static final String SESSION_CORE = "backend-embedded/embedded/internal/session/SessionCore.java";
+        static final String DELIVERIES = "backend-embedded/embedded/internal/session/WatchDeliveries.java";
     }
 
     @SuppressWarnings("ImmutableEnumChecker") // A mutation never changes.

@@ -49,7 +49,8 @@ class ClassArchiveTest {
                 "--select-class=" + ReminderJobTest.class.getName());
 
         assertThat(output).contains("0 tests failed").doesNotContain("0 tests successful");
-        assertThat(output.lines().filter(line -> line.contains(" io.quorate.embedded.tree.StateMachine source: ")))
+        assertThat(output.lines()
+                        .filter(line -> line.contains(" io.quorate.embedded.internal.tree.StateMachine source: ")))
                 .singleElement()
                 .asString()
                 .contains("shared objects file");

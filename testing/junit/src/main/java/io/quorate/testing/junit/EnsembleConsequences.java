@@ -1,9 +1,9 @@
 package io.quorate.testing.junit;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.member.Member;
-import io.quorate.embedded.session.ClientSession;
-import io.quorate.embedded.session.EmbeddedBackend;
+import io.quorate.embedded.internal.member.Member;
+import io.quorate.embedded.internal.session.ClientSession;
+import io.quorate.embedded.internal.session.EmbeddedBackend;
 import io.quorate.spi.BackendView.Role;
 import java.time.Duration;
 import java.util.List;

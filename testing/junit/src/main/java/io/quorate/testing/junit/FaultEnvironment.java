@@ -1,10 +1,10 @@
 package io.quorate.testing.junit;
 
-import io.quorate.embedded.member.MemberStore;
-import io.quorate.embedded.session.ClosableEventLoop;
-import io.quorate.embedded.session.EnsembleControls;
-import io.quorate.embedded.session.Environment;
-import io.quorate.embedded.transport.Network;
+import io.quorate.embedded.internal.member.MemberStore;
+import io.quorate.embedded.internal.session.ClosableEventLoop;
+import io.quorate.embedded.internal.session.EnsembleControls;
+import io.quorate.embedded.internal.session.Environment;
+import io.quorate.embedded.internal.transport.Network;
 import io.quorate.spi.Ticker;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

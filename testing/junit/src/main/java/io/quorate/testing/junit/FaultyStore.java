@@ -1,11 +1,11 @@
 package io.quorate.testing.junit;
 
-import io.quorate.embedded.log.disk.FreeSpace;
-import io.quorate.embedded.member.MemberStore;
-import io.quorate.embedded.member.StoreHealth;
-import io.quorate.embedded.zab.EpochPromise;
-import io.quorate.embedded.zab.LogPoint;
-import io.quorate.embedded.zab.LogRecord;
+import io.quorate.embedded.internal.log.disk.FreeSpace;
+import io.quorate.embedded.internal.member.MemberStore;
+import io.quorate.embedded.internal.member.StoreHealth;
+import io.quorate.embedded.internal.zab.EpochPromise;
+import io.quorate.embedded.internal.zab.LogPoint;
+import io.quorate.embedded.internal.zab.LogRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.quorate.testing.junit;
 
-import io.quorate.embedded.session.Interference;
+import io.quorate.embedded.internal.session.Interference;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.quorate.testing.junit;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.SessionId;
-import io.quorate.embedded.session.ClientSession;
-import io.quorate.embedded.session.EnsembleControls;
-import io.quorate.embedded.tree.SessionView;
+import io.quorate.embedded.internal.session.ClientSession;
+import io.quorate.embedded.internal.session.EnsembleControls;
+import io.quorate.embedded.internal.tree.SessionView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -139,7 +139,7 @@ final class LeakDetector {
         return Arrays.stream(thread.getStackTrace())
                 .filter(frame -> !frame.getClassName().startsWith("java.")
                         && !frame.getClassName().startsWith("jdk.")
-                        && !frame.getClassName().startsWith("io.quorate.client."))
+                        && !frame.getClassName().startsWith("io.quorate.internal.client."))
                 .findFirst()
                 .map(frame -> ", at " + frame)
                 .orElse("");

@@ -1,7 +1,7 @@
 package io.quorate.testing.junit;
 
 import io.quorate.Subscription;
-import io.quorate.embedded.session.ClosableEventLoop;
+import io.quorate.embedded.internal.session.ClosableEventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.quorate.testing.junit;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.session.EmbeddedBackend;
+import io.quorate.embedded.internal.session.EmbeddedBackend;
 import io.quorate.recipe.ClientResources;
 
 /**

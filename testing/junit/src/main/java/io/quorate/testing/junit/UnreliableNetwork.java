@@ -1,8 +1,8 @@
 package io.quorate.testing.junit;
 
-import io.quorate.embedded.transport.Network;
-import io.quorate.embedded.transport.PeerMessage;
-import io.quorate.embedded.transport.Transport;
+import io.quorate.embedded.internal.transport.Network;
+import io.quorate.embedded.internal.transport.PeerMessage;
+import io.quorate.embedded.internal.transport.Transport;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.quorate.testing.junit;
 
 import io.quorate.Incubating;
-import io.quorate.embedded.member.Member;
+import io.quorate.embedded.internal.member.Member;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.kit.BackendText;

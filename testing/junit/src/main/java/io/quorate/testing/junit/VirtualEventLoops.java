@@ -1,7 +1,7 @@
 package io.quorate.testing.junit;
 
-import io.quorate.embedded.session.ClosableEventLoop;
-import io.quorate.embedded.session.SteppedEventLoops;
+import io.quorate.embedded.internal.session.ClosableEventLoop;
+import io.quorate.embedded.internal.session.SteppedEventLoops;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Ticker;
 import java.time.Duration;

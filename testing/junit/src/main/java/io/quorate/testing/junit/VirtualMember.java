@@ -1,12 +1,12 @@
 package io.quorate.testing.junit;
 
-import io.quorate.embedded.member.HeapBudget;
-import io.quorate.embedded.member.Member;
-import io.quorate.embedded.member.MemberSettings;
-import io.quorate.embedded.member.MemberSlot;
-import io.quorate.embedded.transport.Driving;
-import io.quorate.embedded.tree.txn.TreeLimits;
-import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.embedded.internal.member.HeapBudget;
+import io.quorate.embedded.internal.member.Member;
+import io.quorate.embedded.internal.member.MemberSettings;
+import io.quorate.embedded.internal.member.MemberSlot;
+import io.quorate.embedded.internal.transport.Driving;
+import io.quorate.embedded.internal.tree.txn.TreeLimits;
+import io.quorate.embedded.internal.zab.ZabConfig;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.BackendView;
 import java.util.List;

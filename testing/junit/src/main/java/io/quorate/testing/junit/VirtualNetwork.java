@@ -1,7 +1,7 @@
 package io.quorate.testing.junit;
 
-import io.quorate.embedded.transport.PeerMessage;
-import io.quorate.embedded.transport.Transport;
+import io.quorate.embedded.internal.transport.PeerMessage;
+import io.quorate.embedded.internal.transport.Transport;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -37,6 +37,7 @@ enum SessionBug {
 
     SessionBug(Class<?> test, String file, String right, String wrong) {
         this.test = test;
-        this.mutations = Mutation.in("backend-embedded/src/main/java/io/quorate/embedded/", file, right, wrong);
+        this.mutations =
+                Mutation.in("backend-embedded/src/main/java/io/quorate/embedded/internal/", file, right, wrong);
     }
 }

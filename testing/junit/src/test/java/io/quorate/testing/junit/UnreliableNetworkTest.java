@@ -2,9 +2,9 @@ package io.quorate.testing.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.transport.PeerMessage;
-import io.quorate.embedded.transport.Transport;
-import io.quorate.embedded.transport.Transport.Arrival;
+import io.quorate.embedded.internal.transport.PeerMessage;
+import io.quorate.embedded.internal.transport.Transport;
+import io.quorate.embedded.internal.transport.Transport.Arrival;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

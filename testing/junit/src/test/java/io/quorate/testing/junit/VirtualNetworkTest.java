@@ -2,8 +2,8 @@ package io.quorate.testing.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.transport.PeerMessage;
-import io.quorate.embedded.transport.Transport.Arrival;
+import io.quorate.embedded.internal.transport.PeerMessage;
+import io.quorate.embedded.internal.transport.Transport.Arrival;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Stream;

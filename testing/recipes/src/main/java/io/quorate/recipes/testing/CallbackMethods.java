@@ -34,9 +34,7 @@ public final class CallbackMethods {
     public static List<String> all() {
         return new ClassFileImporter()
                 .importUrls(RecipeModules.all()).stream()
-                        .filter(type -> !type.getPackageName().matches(".*\\.(internal|client|spi)\\b.*"))
-                        .filter(type ->
-                                !type.getPackageName().matches(".*\\.(config\\..*|breaker\\.(circuit|sharing))"))
+                        .filter(type -> !type.getPackageName().matches(".*\\.(internal|spi|jackson)\\b.*"))
                         .<Class<?>>map(type -> type.reflect())
                         .filter(CallbackMethods::isForUsers)
                         .flatMap(type -> Stream.of(type.getDeclaredMethods()))

@@ -1,9 +1,6 @@
 package io.quorate.api.testing;
 
 import java.io.IOException;
-import java.lang.module.ModuleDescriptor;
-import java.lang.module.ModuleFinder;
-import java.lang.module.ModuleReference;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -13,10 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -29,7 +23,6 @@ final class PublicApi {
     private static final Set<String> IMPLIED_ENUM_METHODS = Set.of("values", "valueOf");
 
     private final List<Class<?>> types = new ArrayList<>();
-    private final Map<Path, Optional<ModuleDescriptor>> descriptors = new HashMap<>();
 
     /** Reads a directory of classes, which must be on the class path. */
     PublicApi(Path classes) throws IOException, ClassNotFoundException {
@@ -73,7 +66,7 @@ final class PublicApi {
         if (!type.getName().startsWith("io.quorate.")) {
             return Level.STABLE;
         }
-        if (!isVisible(type) || !isExported(type)) {
+        if (!isVisible(type) || type.getPackageName().contains(".internal")) {
             return Level.INTERNAL;
         }
         Class<?> outer = type.getDeclaringClass();
@@ -101,26 +94,6 @@ final class PublicApi {
 
     private static boolean isVisible(int modifiers) {
         return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
-    }
-
-    /**
-     * Tests run on the class path, so this reads the descriptor. A module without one exports all its packages, except
-     * those with {@code internal} in their names.
-     */
-    private boolean isExported(Class<?> type) {
-        return descriptors
-                .computeIfAbsent(locationOf(type), PublicApi::descriptorAt)
-                .map(module -> module.exports().stream()
-                        .anyMatch(exports ->
-                                !exports.isQualified() && exports.source().equals(type.getPackageName())))
-                .orElse(!type.getPackageName().contains(".internal"));
-    }
-
-    private static Optional<ModuleDescriptor> descriptorAt(Path location) {
-        return ModuleFinder.of(location).findAll().stream()
-                .map(ModuleReference::descriptor)
-                .filter(module -> !module.isAutomatic())
-                .findFirst();
     }
 
     /** Returns the directory or the jar that contains a class. */

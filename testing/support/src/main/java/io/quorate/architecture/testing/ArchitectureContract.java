@@ -192,6 +192,18 @@ public abstract class ArchitectureContract {
     }
 
     @Test
+    void nameOfAPackageShowsWhetherItIsInternal() throws URISyntaxException {
+        ModuleFinder.of(location()).findAll().stream()
+                .map(ModuleReference::descriptor)
+                .filter(module -> !module.isAutomatic())
+                .forEach(module -> assertThat(module.exports())
+                        .as("the exported packages: export a package, or move it below one that is named internal")
+                        .filteredOn(exports -> !exports.isQualified())
+                        .extracting(ModuleDescriptor.Exports::source)
+                        .containsExactlyInAnyOrderElementsOf(exportedPackages()));
+    }
+
+    @Test
     void everyPackageIsNullMarked() {
         Set<String> unmarked = new TreeSet<>();
         for (JavaClass type : mainClasses) {
@@ -216,7 +228,7 @@ public abstract class ArchitectureContract {
     }
 
     /** Returns the public types of the packages that the module exports. */
-    public final Stream<Class<?>> exportedTypes() throws URISyntaxException {
+    public final Stream<Class<?>> exportedTypes() {
         Set<String> exported = exportedPackages();
         return mainClasses.stream()
                 .filter(ArchitectureContract::isPublic)
@@ -229,17 +241,11 @@ public abstract class ArchitectureContract {
                 && type.getEnclosingClass().map(ArchitectureContract::isPublic).orElse(true);
     }
 
-    /** Returns the packages that the descriptor exports. Without one, returns all but those named {@code internal}. */
-    private Set<String> exportedPackages() throws URISyntaxException {
-        return ModuleFinder.of(location()).findAll().stream()
-                .map(ModuleReference::descriptor)
-                .filter(module -> !module.isAutomatic())
-                .findFirst()
-                .map(module -> module.exports().stream()
-                        .filter(exports -> !exports.isQualified())
-                        .map(ModuleDescriptor.Exports::source))
-                .orElseGet(() ->
-                        mainClasses.stream().map(JavaClass::getPackageName).filter(name -> !name.contains(".internal")))
+    /** Returns all packages but those with {@code internal} in their names. */
+    private Set<String> exportedPackages() {
+        return mainClasses.stream()
+                .map(JavaClass::getPackageName)
+                .filter(name -> !name.isEmpty() && !name.contains(".internal"))
                 .collect(Collectors.toSet());
     }
 

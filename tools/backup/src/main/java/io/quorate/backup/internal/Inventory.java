@@ -4,7 +4,7 @@ import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.backup.Doubt;
-import io.quorate.client.PlaceSurvey;
+import io.quorate.internal.client.PlaceSurvey;
 import io.quorate.recipe.AuditLog;
 import io.quorate.spi.Generation;
 import io.quorate.spi.Place;

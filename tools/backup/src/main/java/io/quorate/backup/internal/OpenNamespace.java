@@ -9,7 +9,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.Progress;
 import io.quorate.backup.TransferRefusedException;
-import io.quorate.client.PlaceSurvey;
+import io.quorate.internal.client.PlaceSurvey;
 import io.quorate.recipe.AuditedAction;
 import io.quorate.recipe.GenerationWatch;
 import io.quorate.recipe.RecipeContext;

@@ -2,8 +2,8 @@ package io.quorate.cli.server;
 
 import io.quorate.cli.connect.Subcommand;
 import io.quorate.cli.output.ExitStatus;
-import io.quorate.embedded.log.LogTool;
-import io.quorate.embedded.log.LogTool.Verb;
+import io.quorate.embedded.internal.log.LogTool;
+import io.quorate.embedded.internal.log.LogTool.Verb;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

@@ -1,0 +1,17 @@
+package io.quorate.embedded.internal.zookeeper;
+
+/**
+ * The settings of the ZooKeeper port, the server for plain ZooKeeper clients. The public options have checked their
+ * ranges.
+ *
+ * @param maxRequestBytes the size of the largest frame that a client may send
+ * @param access which client may use which nodes
+ */
+public record PortSettings(int maxRequestBytes, PortAccess access) {
+
+    /** The upper bound of {@link #maxRequestBytes}, and ZooKeeper's default. */
+    public static final int MAX_REQUEST_BYTES = 1_048_575;
+
+    /** The settings of a port without options. */
+    public static final PortSettings DEFAULT = new PortSettings(MAX_REQUEST_BYTES, PortAccess.DEFAULT);
+}

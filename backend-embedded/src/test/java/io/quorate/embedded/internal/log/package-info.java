@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.embedded.internal.log;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Tests of the session front end. */
+@NullMarked
+package io.quorate.embedded.internal.session;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.embedded.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of the ZooKeeper port that need no ZooKeeper client. */
-@NullMarked
-package io.quorate.embedded.zookeeper;
-
-import org.jspecify.annotations.NullMarked;

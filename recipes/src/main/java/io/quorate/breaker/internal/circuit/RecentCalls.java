@@ -1,0 +1,30 @@
+package io.quorate.breaker.internal.circuit;
+
+import io.quorate.breaker.CircuitBreaker.CallCounts;
+import io.quorate.breaker.CircuitBreakerOptions;
+
+/**
+ * The calls by which a breaker decides whether to open. A call is bad if it failed or was slow.
+ *
+ * @param streak the number of bad calls that no good one has followed
+ */
+public record RecentCalls(CallCounts counts, long streak) {
+
+    public static final RecentCalls NONE = new RecentCalls(CallCounts.NONE, 0);
+
+    public RecentCalls plus(RecentCalls other) {
+        return new RecentCalls(counts.plus(other.counts), streak + other.streak);
+    }
+
+    /** Returns whether these calls open a closed breaker. */
+    boolean open(CircuitBreakerOptions options) {
+        int inARow = options.consecutiveFailureThreshold();
+        return counts.calls() >= options.minimumNumberOfCalls()
+                && (reachARate(options) || (inARow > 0 && streak >= inARow));
+    }
+
+    boolean reachARate(CircuitBreakerOptions options) {
+        return 100.0 * counts.failures() >= options.failureRateThreshold() * counts.calls()
+                || 100.0 * counts.slow() >= options.slowCallRateThreshold() * counts.calls();
+    }
+}

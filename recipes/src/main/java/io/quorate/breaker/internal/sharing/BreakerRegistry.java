@@ -1,0 +1,170 @@
+package io.quorate.breaker.internal.sharing;
+
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Key;
+import io.quorate.Subscription;
+import io.quorate.breaker.CircuitBreaker;
+import io.quorate.breaker.CircuitBreakerOptions;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeHost;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The circuit breakers of one client. There is one for each name, because two would each see only a part of the calls.
+ *
+ * <p>The registry refers to a breaker weakly, unless it has a listener or was used within ten minutes (at most 10,000
+ * such breakers). So an application may derive names from its data, and never has to close a breaker that other code
+ * still uses.
+ */
+public final class BreakerRegistry {
+
+    private static final CircuitBreakerOptions DEFAULTS =
+            CircuitBreakerOptions.builder().build();
+
+    private static final long KEPT_NANOS = Duration.ofMinutes(10).toNanos();
+    private static final int MAX_KEPT = 10_000;
+    private static final int MAX_REMEMBERED = 1_000;
+
+    /** The options with which a breaker began, and its latest ones. */
+    private record Settings(CircuitBreakerOptions first, CircuitBreakerOptions latest) {}
+
+    private final RecipeContext context;
+    private final BreakerWatch watch;
+    private final Map<String, WeakReference<SharedCircuitBreaker>> byName = new ConcurrentHashMap<>();
+
+    // The watch's lock guards the fields below.
+    private final Map<Key, WeakReference<SharedCircuitBreaker>> byRoot = new LinkedHashMap<>();
+    private final Map<Subscription, SharedCircuitBreaker> subscribed = new HashMap<>();
+
+    /** The time of each breaker's last use, the oldest first. A breaker with calls renews it once a second. */
+    private final Map<SharedCircuitBreaker, Long> kept = new LinkedHashMap<>();
+
+    /** Outlives the breakers, because an application may set the options at startup and later use only the name. */
+    private final Map<String, Settings> remembered = new HashMap<>();
+
+    private BreakerRegistry(BreakerWatch watch) {
+        this.context = watch.context();
+        this.watch = watch;
+        watch.onCleanup(this::forgetUnused);
+    }
+
+    public static BreakerRegistry of(RecipeHost host) {
+        BreakerWatch watch = BreakerWatch.of(host);
+        return host.context().shared(BreakerRegistry.class, context -> new BreakerRegistry(watch));
+    }
+
+    /** Throws an {@link io.quorate.InvalidKeyException} unless a name and the keys below it are valid. */
+    public static void requireValidName(String name) {
+        BreakerEntries.rootOf(name);
+    }
+
+    /** Starts the watch. The future completes on the event loop when the client knows the shared states. */
+    public CompletableFuture<Void> connect() {
+        return watch.connect().copy();
+    }
+
+    /** Starts the watch, and waits for the shared states at most for the operation timeout. */
+    public void awaitConnection() throws InterruptedException {
+        watch.connect();
+        watch.awaitEntries(context.operationTimeout());
+    }
+
+    /**
+     * Returns the breaker of the given name. If there is none, starts one.
+     *
+     * @param options null to accept any
+     * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
+     * @throws IllegalArgumentException if there is one that began with other options, apart from the predicates
+     */
+    public CircuitBreaker get(String written, @Nullable CircuitBreakerOptions options) {
+        requireNonNull(written, "name");
+        context.ensureNotClosed();
+        String name = written.startsWith("/") ? written.substring(1) : written;
+        SharedCircuitBreaker found = find(byName, name);
+        SharedCircuitBreaker breaker = found != null ? found : watch.lock().call(() -> create(name, options));
+        if (options != null && !options.equalsWithoutPredicates(breaker.firstOptions())) {
+            throw new IllegalArgumentException(
+                    printable(breaker + " exists in this client with other options; use reconfigure to change them"));
+        }
+        watch.awaitFirstEntries();
+        return breaker;
+    }
+
+    private SharedCircuitBreaker create(String name, @Nullable CircuitBreakerOptions options) {
+        Key root = BreakerEntries.rootOf(name);
+        SharedCircuitBreaker other = find(byRoot, root);
+        if (other != null) {
+            return other;
+        }
+        CircuitBreakerOptions given = Objects.requireNonNullElse(options, DEFAULTS);
+        Settings settings = remembered.getOrDefault(name, new Settings(given, given));
+        SharedCircuitBreaker breaker = new SharedCircuitBreaker(name, root, this, watch, settings.first());
+        watch.add(breaker.sharing());
+        breaker.reconfigure(settings.latest());
+        WeakReference<SharedCircuitBreaker> reference = new WeakReference<>(breaker);
+        byRoot.put(root, reference);
+        byName.put(name, reference);
+        return breaker;
+    }
+
+    private static <K> @Nullable SharedCircuitBreaker find(Map<K, WeakReference<SharedCircuitBreaker>> map, K key) {
+        WeakReference<SharedCircuitBreaker> reference = map.get(key);
+        return reference == null ? null : reference.get();
+    }
+
+    /** Returns the breakers that are still reachable. */
+    public List<CircuitBreaker> all() {
+        return watch.lock()
+                .call(() -> byRoot.values().stream()
+                        .<CircuitBreaker>map(WeakReference::get)
+                        .filter(Objects::nonNull)
+                        .toList());
+    }
+
+    /** Keeps a breaker for a while, even if the application does not. */
+    void keep(SharedCircuitBreaker breaker) {
+        watch.lock().run(() -> keepUnderLock(breaker));
+    }
+
+    private void keepUnderLock(SharedCircuitBreaker breaker) {
+        kept.remove(breaker);
+        kept.put(breaker, watch.nanos());
+        if (kept.size() > MAX_KEPT) {
+            Iterator<Long> oldest = kept.values().iterator();
+            oldest.next();
+            oldest.remove();
+        }
+        if (remembered.containsKey(breaker.name())
+                || (remembered.size() < MAX_REMEMBERED && !breaker.options().equals(DEFAULTS))) {
+            remembered.put(breaker.name(), new Settings(breaker.firstOptions(), breaker.options()));
+        }
+    }
+
+    /** Keeps a breaker until the returned subscription, which replaces the given one, is closed. */
+    Subscription keepDuring(Subscription subscription, SharedCircuitBreaker breaker) {
+        watch.lock().run(() -> subscribed.put(subscription, breaker));
+        return () -> {
+            subscription.close();
+            watch.lock().run(() -> subscribed.remove(subscription));
+        };
+    }
+
+    private void forgetUnused() {
+        long now = watch.nanos();
+        kept.values().removeIf(lastUse -> now - lastUse >= KEPT_NANOS);
+        byName.values().removeIf(reference -> reference.refersTo(null));
+        byRoot.values().removeIf(reference -> reference.refersTo(null));
+    }
+}

@@ -1,0 +1,52 @@
+package io.quorate.config.internal.storage;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.quorate.Commit;
+import io.quorate.CommitResult;
+import io.quorate.QuorateException;
+import io.quorate.recipe.AuditedAction;
+import io.quorate.recipe.Failures;
+import io.quorate.spi.Session;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * One call of a publisher. Once it has ended for its caller, it sends no further commit, and it knows whether one of
+ * its commits may have happened. Safe for use by many threads.
+ */
+public final class PublisherCall {
+
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+    /** The commits that were sent, except those that have certainly failed. */
+    private final AtomicInteger possible = new AtomicInteger();
+
+    /** Ends the call, and returns whether it may have changed anything. If not, it never will. */
+    public boolean end() {
+        ended.complete(true);
+        return possible.get() > 0;
+    }
+
+    /** Returns the future, which the end of the call cancels. */
+    public <T> CompletableFuture<T> untilEnd(CompletableFuture<T> future) {
+        ended.thenRun(() -> future.cancel(false));
+        return future;
+    }
+
+    /** Sends a commit unless the call has ended. */
+    public CompletableFuture<CommitResult> commit(Session session, Commit commit, AuditedAction action) {
+        // Counts first, so that either end() sees the commit or this method sees the end.
+        possible.incrementAndGet();
+        if (ended.isDone()) {
+            possible.decrementAndGet();
+            return failedFuture(new CancellationException());
+        }
+        return untilEnd(action.commit(session, commit)).whenComplete((done, failure) -> {
+            if (failure != null && Failures.of(failure).outcome() != QuorateException.Outcome.UNKNOWN) {
+                possible.decrementAndGet();
+            }
+        });
+    }
+}

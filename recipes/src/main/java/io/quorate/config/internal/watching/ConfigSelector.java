@@ -1,0 +1,396 @@
+package io.quorate.config.internal.watching;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.quorate.config.ConfigEntries;
+import io.quorate.config.ConfigPublisher.Content;
+import io.quorate.config.ConfigSnapshot;
+import io.quorate.config.ConfigSnapshot.Origin;
+import io.quorate.config.ConfigWatcher.Rejection;
+import io.quorate.config.InvalidConfigException;
+import io.quorate.config.internal.binding.CheckedCodec;
+import io.quorate.config.internal.binding.KeyUsage;
+import io.quorate.config.internal.storage.ChangeUse;
+import io.quorate.config.internal.storage.InstanceEntry;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.Backoff;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.Timer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Decides which snapshot of a configuration is current: the instance's canary if that is valid, or else the published
+ * revision. If neither is, the snapshot stays. If there is none to keep, the newest valid earlier revision becomes
+ * current. The selector also answers publishers that ask whether this instance would accept an update.
+ *
+ * <p>A <i>canary</i> is a revision that only chosen instances run. The <i>last good file</i> is a local copy of the
+ * last valid published revision, for a start without the backend.
+ *
+ * <p>Confined to the callback executor of the watcher, except for {@link #rejection()} and {@link #whyNoSnapshot()}. If
+ * the user's code throws, only the step that called it fails.
+ */
+final class ConfigSelector<T> {
+
+    /** Receives the decisions. */
+    interface Listener<T> {
+
+        /** Called when a snapshot has become current. */
+        void onAdopted(ConfigSnapshot<T> snapshot, Content content);
+
+        /** Called when only the origin changes: a canary is promoted, or the backend confirms the last good file. */
+        void onConfirmed(ConfigSnapshot<T> snapshot, Content content);
+
+        /** Called once for each rejection, however often the selector tries again. */
+        void onRejected(Rejection rejection);
+
+        /** Called at the end of a step in which the snapshot or the rejection may have changed. */
+        void onDecided();
+
+        /** Reads the last good file; empty if there is none that can be used. */
+        Optional<Content> readLastGoodFile();
+    }
+
+    /**
+     * A state of the backend, not yet decoded.
+     *
+     * @param problems why the published revision cannot be read; it then has no entries
+     * @param canary the canary, if it is for this instance
+     * @param earlier the history before the published revision, the newest first
+     * @param hasHead false if the configuration was never published, or was deleted
+     */
+    record Offer(
+            Content published,
+            List<String> problems,
+            Optional<Content> canary,
+            List<Earlier> earlier,
+            boolean hasHead) {
+
+        static Offer unreadable(long revision, List<String> problems, List<Earlier> earlier) {
+            return new Offer(new Content(revision, ConfigEntries.EMPTY), problems, Optional.empty(), earlier, true);
+        }
+
+        Offer withoutCanary() {
+            return new Offer(published, problems, Optional.empty(), earlier, hasHead);
+        }
+    }
+
+    /** A revision that is read only if it is needed. */
+    record Earlier(long revision, Origin origin, Supplier<CompletableFuture<Content>> reader) {}
+
+    /** The current snapshot and the content that it was decoded from. */
+    private record Current<T>(Content content, ConfigSnapshot<T> snapshot) {}
+
+    private static final Logger log = EscapingLogger.of(ConfigSelector.class);
+
+    private final ConfigSettings<T> settings;
+    private final Executor executor;
+    private final Timer nextAttempt;
+    private final Listener<T> listener;
+    private final Backoff attempts = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
+    private volatile @Nullable Rejection rejection;
+
+    /** Why the defaults are not enough while nothing is published. */
+    private volatile @Nullable String missing;
+
+    /** The newest state that the watcher has seen, valid or not. */
+    private @Nullable Offer newest;
+
+    private @Nullable Current<T> current;
+
+    /** The last state that was current and no canary. */
+    private @Nullable Current<T> stable;
+
+    private boolean isSearching;
+
+    /** Whether all earlier revisions were tried since the newest state arrived. */
+    private boolean hasSearched;
+
+    ConfigSelector(ConfigSettings<T> settings, Executor executor, Timer nextAttempt, Listener<T> listener) {
+        this.settings = settings;
+        this.executor = executor;
+        this.nextAttempt = nextAttempt;
+        this.listener = listener;
+    }
+
+    /** Returns why the newest state is not current; empty if it is. */
+    Optional<Rejection> rejection() {
+        return Optional.ofNullable(rejection);
+    }
+
+    /** Names an origin in a message. */
+    static String describe(Origin origin) {
+        return switch (origin) {
+            case BACKEND -> "the backend";
+            case LAST_GOOD_FILE -> "the last good file";
+            case CANARY -> "a canary";
+            case DEFAULTS -> "the defaults";
+        };
+    }
+
+    /** Returns why no state has become current; empty if none was offered. */
+    Optional<String> whyNoSnapshot() {
+        return rejection()
+                .map(refused -> "revision " + refused.revision() + " from " + describe(refused.origin())
+                        + " was refused: " + String.join("; ", refused.reasons()))
+                .or(() -> Optional.ofNullable(missing));
+    }
+
+    /** Returns the current snapshot for a new listener, to which all keys are new. */
+    Optional<ConfigSnapshot<T>> asFirstSnapshot() {
+        return Optional.ofNullable(current)
+                .map(adopted -> copyOf(
+                        adopted.snapshot(),
+                        adopted.snapshot().origin(),
+                        adopted.content().entries().keys()));
+    }
+
+    /** Returns a snapshot with another origin and other changed keys. */
+    static <T> ConfigSnapshot<T> copyOf(ConfigSnapshot<T> old, Origin origin, Set<String> changedKeys) {
+        return new ConfigSnapshot<>(
+                old.value(), old.revision(), origin, changedKeys, old.ignoredKeys(), old.restartKeys(), old.loadedAt());
+    }
+
+    /** Considers a new state of the backend. */
+    void offer(Offer offer) {
+        long before = newest != null
+                ? newest.published().revision()
+                : current == null ? 0 : current.content().revision();
+        long revision = offer.published().revision();
+        if (revision > 0 && revision < before) {
+            log.warn(
+                    "Configuration '{}' went back from revision {} to {}: it was restored from a backup, or deleted",
+                    settings.name(),
+                    before,
+                    revision);
+        }
+        newest = offer;
+        hasSearched = false;
+        attempts.reset();
+        evaluate();
+    }
+
+    /** Considers the last good file, until the backend answers. */
+    void offerFile(Content content) {
+        if (newest == null) {
+            List<String> reasons = adopt(content, Origin.LAST_GOOD_FILE, null);
+            if (!reasons.isEmpty()) {
+                reject(content.revision(), Origin.LAST_GOOD_FILE, reasons);
+                nextAttempt.set(attempts.next(), () -> offerFile(content));
+            }
+            listener.onDecided();
+        }
+    }
+
+    /** Returns the defaults as a snapshot if they are complete and valid. They do not become current. */
+    Optional<ConfigSnapshot<T>> defaults() {
+        try {
+            T value = settings.codec().decode(ConfigEntries.EMPTY);
+            return Optional.of(new ConfigSnapshot<>(
+                    value,
+                    0,
+                    Origin.DEFAULTS,
+                    Set.of(),
+                    Set.of(),
+                    Set.of(),
+                    settings.clock().instant()));
+        } catch (InvalidConfigException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Reports a last good file that cannot be read. */
+    void rejectFile(String reason) {
+        reject(0, Origin.LAST_GOOD_FILE, List.of(reason));
+        listener.onDecided();
+    }
+
+    /** Makes the newest state current, or reports why it is invalid. */
+    private void evaluate() {
+        Offer offer = requireNonNull(newest);
+        nextAttempt.cancel();
+        List<String> reasons = offer.canary()
+                .map(canary -> adopt(canary, Origin.CANARY, null))
+                .orElseGet(() -> adoptPublished(offer, null));
+        if (!reasons.isEmpty()) {
+            if (offer.canary().isPresent()) {
+                reject(offer.canary().get().revision(), Origin.CANARY, reasons);
+                adoptPublished(offer, rejection);
+            } else if (!offer.hasHead() && offer.published().entries().isEmpty() && current == null) {
+                missing = "nothing is published under " + settings.keys().root() + ": " + String.join("; ", reasons);
+            } else {
+                reject(offer.published().revision(), Origin.BACKEND, reasons);
+            }
+            if (stable != null && current != null && current.snapshot().origin() == Origin.CANARY) {
+                // The canary has ended, and the published revision is invalid or was deleted.
+                adopt(stable.content(), stable.snapshot().origin(), rejection);
+            }
+            // A codec or a validator may depend on something that is unavailable for a while.
+            nextAttempt.set(attempts.next(), this::evaluate);
+            if (!isSearching && needsEarlierRevision()) {
+                isSearching = true;
+                search(offer, withLastGoodFile(offer.earlier()).iterator());
+            }
+        }
+        listener.onDecided();
+    }
+
+    private List<String> adoptPublished(Offer offer, @Nullable Rejection remaining) {
+        if (!offer.problems().isEmpty()) {
+            return offer.problems();
+        }
+        // Without a head, the offer is revision 0: the keys that another tool has written, or none. That is a deletion
+        // if this instance runs a published revision, or if all such keys have disappeared.
+        boolean isDeleted = !offer.hasHead()
+                && current != null
+                && (current.content().revision() > 0
+                        || (offer.published().entries().isEmpty()
+                                && !current.content().entries().isEmpty()));
+        return isDeleted
+                ? List.of(settings.keys().root() + " was deleted; to run on defaults, restart the instance")
+                : adopt(offer.published(), Origin.BACKEND, remaining);
+    }
+
+    /** Returns whether the snapshot is missing, or comes from an ended canary, or from a file that may be outdated. */
+    private boolean needsEarlierRevision() {
+        Origin origin = current == null ? null : current.snapshot().origin();
+        return origin != Origin.BACKEND && !(origin == Origin.LAST_GOOD_FILE && hasSearched);
+    }
+
+    private List<Earlier> withLastGoodFile(List<Earlier> history) {
+        List<Earlier> all = new ArrayList<>(history);
+        listener.readLastGoodFile()
+                .ifPresent(kept ->
+                        all.add(new Earlier(kept.revision(), Origin.LAST_GOOD_FILE, () -> completedFuture(kept))));
+        all.sort(Comparator.comparingLong(Earlier::revision).reversed());
+        return all;
+    }
+
+    /** Adopts the first valid one of some revisions. If a read fails, the next attempt repeats the search. */
+    private void search(Offer refused, Iterator<Earlier> revisions) {
+        if (!revisions.hasNext()) {
+            isSearching = false;
+            hasSearched = true;
+            return;
+        }
+        Earlier next = revisions.next();
+        next.reader()
+                .get()
+                .whenCompleteAsync(
+                        (content, failure) -> {
+                            boolean isDamaged =
+                                    failure != null && Failures.cause(failure) instanceof InvalidConfigException;
+                            if (!refused.equals(newest) || !needsEarlierRevision() || (failure != null && !isDamaged)) {
+                                isSearching = false;
+                            } else if (isDamaged
+                                    || !adopt(content, next.origin(), rejection).isEmpty()) {
+                                search(refused, revisions);
+                            } else {
+                                isSearching = false;
+                                hasSearched = true;
+                                // Reports the rejection, also if nothing is published any more.
+                                evaluate();
+                            }
+                        },
+                        executor);
+    }
+
+    /**
+     * Returns the answer to a publisher: whether a candidate would become current.
+     *
+     * @param published is present if the publisher also asks which part of the change this instance uses
+     */
+    String answerTo(ConfigEntries candidate, Optional<ConfigEntries> published) {
+        List<String> problems = new ArrayList<>();
+        ChangeUse.Decoded after = decode(candidate, problems);
+        return InstanceEntry.answer(
+                candidate,
+                problems,
+                after.usage(),
+                current == null ? Set.of() : current.snapshot().ignoredKeys(),
+                published.map(before -> InstanceEntry.describe(
+                        ChangeUse.between(decode(before, new ArrayList<>()), after), before.differenceTo(candidate))));
+    }
+
+    private ChangeUse.Decoded decode(ConfigEntries entries, List<String> problems) {
+        KeyUsage usage = new KeyUsage();
+        try {
+            return new ChangeUse.Decoded(
+                    entries, usage, Optional.of(settings.codec().decode(entries, usage)));
+        } catch (InvalidConfigException e) {
+            problems.addAll(e.problems());
+            return new ChangeUse.Decoded(entries, usage, Optional.empty());
+        }
+    }
+
+    /**
+     * Makes a revision current. Returns the reasons if it is invalid.
+     *
+     * @param remaining the rejection that still holds if the revision is valid
+     */
+    private List<String> adopt(Content content, Origin origin, @Nullable Rejection remaining) {
+        if (current != null && current.snapshot().origin() != Origin.CANARY) {
+            stable = current;
+        }
+        if (current != null && current.content().equals(content)) {
+            rejection = remaining;
+            if (current.snapshot().origin() != origin) {
+                current = new Current<>(
+                        content,
+                        copyOf(current.snapshot(), origin, current.snapshot().changedKeys()));
+                listener.onConfirmed(current.snapshot(), content);
+            }
+            return List.of();
+        }
+        T value;
+        KeyUsage usage = new KeyUsage();
+        try {
+            value = settings.codec().decode(content.entries(), usage);
+        } catch (InvalidConfigException e) {
+            // An unknown key often explains a missing one.
+            return Stream.concat(e.problems().stream(), usage.problems().stream())
+                    .limit(CheckedCodec.MAX_PROBLEMS)
+                    .toList();
+        }
+        ConfigEntries before =
+                current == null ? ConfigEntries.EMPTY : current.content().entries();
+        ConfigSnapshot<T> snapshot = new ConfigSnapshot<>(
+                value,
+                content.revision(),
+                origin,
+                content.entries().differenceTo(before),
+                usage.unknownKeys().keySet(),
+                usage.restartKeys(),
+                settings.clock().instant());
+        current = new Current<>(content, snapshot);
+        rejection = remaining;
+        listener.onAdopted(snapshot, content);
+        return List.of();
+    }
+
+    private void reject(long revision, Origin origin, List<String> reasons) {
+        Rejection before = rejection;
+        Rejection refused =
+                new Rejection(revision, origin, reasons, settings.clock().instant());
+        boolean isKnown = before != null
+                && before.revision() == revision
+                && before.origin() == origin
+                && before.reasons().equals(refused.reasons());
+        if (!isKnown) {
+            rejection = refused;
+            listener.onRejected(refused);
+        }
+    }
+}

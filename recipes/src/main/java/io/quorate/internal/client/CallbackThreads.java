@@ -1,0 +1,144 @@
+package io.quorate.internal.client;
+
+import io.quorate.Subscription;
+import io.quorate.internal.EscapingLogger;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The daemon threads of a client. They run the tasks of elections, the callbacks unless the user has brought an
+ * executor, and a timer that works without a session. A thread starts when a task needs it, and ends when it has been
+ * idle for a while.
+ *
+ * <p>They have the context class loader of the code that opened the client. The thread that starts one may belong to a
+ * backend that has outlived a reload of the application.
+ */
+final class CallbackThreads {
+
+    private static final Logger log = EscapingLogger.of(CallbackThreads.class);
+
+    private static final Duration TIMER_LINGERS = Duration.ofSeconds(1);
+
+    private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    private final ExecutorService executor;
+    private final RelayExecutor callbacks;
+    private final ScheduledThreadPoolExecutor timer;
+
+    /**
+     * Creates the pool without threads.
+     *
+     * @param retries waits before the pool tries again to start a thread
+     */
+    CallbackThreads(String ownerName, Delays retries) {
+        AtomicInteger count = new AtomicInteger();
+        this.executor = Executors.newCachedThreadPool(task ->
+                new CallbackThread(this, task, "quorate-callback-" + ownerName + "-" + count.incrementAndGet()));
+        this.callbacks = new RelayExecutor(executor, retries);
+        this.timer = new ScheduledThreadPoolExecutor(
+                1, task -> new CallbackThread(this, task, "quorate-timer-" + ownerName));
+        timer.setKeepAliveTime(TIMER_LINGERS.toMillis(), TimeUnit.MILLISECONDS);
+        timer.allowCoreThreadTimeOut(true);
+        timer.setRemoveOnCancelPolicy(true);
+    }
+
+    /** Returns the executor for tasks that are usually short. */
+    Executor callbacks() {
+        return callbacks;
+    }
+
+    /** Returns the executor that gives each task a thread of its own. */
+    Executor workers() {
+        return executor;
+    }
+
+    /**
+     * Returns an executor that submits to the user's one with the client's class loader, which a new thread of that
+     * executor inherits. A thread that already has a loader keeps it.
+     */
+    Executor submittingTo(Executor ofUser) {
+        return task -> {
+            Thread submitter = Thread.currentThread();
+            ClassLoader before = submitter.getContextClassLoader();
+            // Some threads of the JDK refuse another loader.
+            if (before == loader || !trySetLoader(submitter)) {
+                ofUser.execute(task);
+                return;
+            }
+            try {
+                ofUser.execute(task);
+            } finally {
+                submitter.setContextClassLoader(before);
+            }
+        };
+    }
+
+    private boolean trySetLoader(Thread thread) {
+        try {
+            thread.setContextClassLoader(loader);
+            return true;
+        } catch (SecurityException e) {
+            return false;
+        }
+    }
+
+    /** Runs a task that does not block once the delay has passed; not at all once these threads are shut down. */
+    Subscription schedule(Runnable task, Duration delay) {
+        ScheduledFuture<?> scheduled;
+        try {
+            scheduled = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            return () -> {};
+        } catch (OutOfMemoryError e) {
+            // The task is in the timer's queue all the same.
+            log.warn("No timer thread could be started; the delay ends late, when the next one starts it", e);
+            return () -> {};
+        }
+        return () -> scheduled.cancel(false);
+    }
+
+    /** Returns whether the calling thread is one of these. */
+    boolean isCurrent() {
+        return contains(Thread.currentThread());
+    }
+
+    boolean contains(Thread thread) {
+        return thread instanceof CallbackThread own && own.pool == this;
+    }
+
+    /** Takes no more callbacks; those that were submitted run to their end. */
+    void shutdown() {
+        timer.shutdownNow();
+        callbacks.beforeShutdown();
+        executor.shutdown();
+    }
+
+    /** Waits for callbacks that still run, but not for one that takes longer than the limit. */
+    void awaitEnd(Duration limit) {
+        try {
+            // Unlike toNanos(), this conversion saturates instead of throwing.
+            executor.awaitTermination(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static final class CallbackThread extends Thread {
+        private final CallbackThreads pool;
+
+        CallbackThread(CallbackThreads pool, Runnable task, String name) {
+            super(task, name);
+            this.pool = pool;
+            setDaemon(true);
+            setContextClassLoader(pool.loader);
+        }
+    }
+}

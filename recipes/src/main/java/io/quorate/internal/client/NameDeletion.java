@@ -1,0 +1,183 @@
+package io.quorate.internal.client;
+
+import static io.quorate.internal.Printable.printable;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.CommitFailedException.Reason;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.recipe.CallSession;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.spi.Session;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes the stored entries of one named recipe, such as a job or a counter, at an operator's request. It refuses if a
+ * client uses the name, or if the data has a <i>floor</i>: the stored minimum that keeps generated ids from repeating.
+ *
+ * <p>A client that uses the name has a session-owned entry in one of its queues. One commit deletes all data together
+ * with the empty queues. It therefore fails if a client has changed the data or entered one of these queues since the
+ * read. A commit cannot require that a key is absent, so the deletion first creates a missing queue. It waits for the
+ * rejoin time before the commit, so that an instance of a job that is between two runs can enter the queue and prevent
+ * the deletion.
+ */
+final class NameDeletion {
+
+    private enum Result {
+        DELETED,
+        NO_DATA,
+        IN_USE,
+        HAS_FLOOR
+    }
+
+    private final RecipeContext context;
+    private final String what;
+    private final List<Key> roots;
+    private final Predicate<Bytes> isFloor;
+    private final @Nullable Duration rejoinTime;
+
+    /**
+     * Creates a deletion that has not begun.
+     *
+     * @param what the kind and the name, for messages
+     * @param roots the keys above all entries of the name
+     * @param isFloor recognizes a value without which ids could repeat
+     * @param rejoinTime how long a running instance may be outside the queue at the first root; {@code null} if no data
+     *     depends on such a queue
+     */
+    NameDeletion(
+            RecipeContext context,
+            String what,
+            List<Key> roots,
+            Predicate<Bytes> isFloor,
+            @Nullable Duration rejoinTime) {
+        this.context = context;
+        this.what = what;
+        this.roots = roots;
+        this.isFloor = isFloor;
+        this.rejoinTime = rejoinTime;
+    }
+
+    /** Deletes the entries. The future completes with whether there was data. */
+    CompletableFuture<Boolean> run() {
+        CompletableFuture<Result> call = CallSession.run(context, this::attempt);
+        CompletableFuture<Boolean> hadData = call.thenApply(result -> switch (result) {
+            case DELETED -> true;
+            case NO_DATA -> false;
+            case IN_USE -> throw refusal("it is in use; stop its users, or wait until their sessions have ended");
+            case HAS_FLOOR -> throw refusal("its ids could repeat without its floor; keep it");
+        });
+        hadData.whenComplete((value, failure) -> call.cancel(false));
+        return hadData;
+    }
+
+    private IllegalStateException refusal(String reason) {
+        return new IllegalStateException(printable(what + " was not deleted, because " + reason));
+    }
+
+    private CompletableFuture<Result> attempt(Session session) {
+        return attempt(session, rejoinTime != null);
+    }
+
+    /** Reads all entries and decides. If {@code needsQueue}, it first creates the queue if that is missing. */
+    private CompletableFuture<Result> attempt(Session session, boolean needsQueue) {
+
+        CompletableFuture<Stream<Entry>> all = completedFuture(Stream.empty());
+        for (Key root : roots) {
+            all = all.thenCombine(
+                    session.snapshot(root), (earlier, next) -> Stream.concat(earlier, next.entries().stream()));
+        }
+        Comparator<Entry> deepestFirst =
+                Comparator.comparingInt(entry -> -entry.key().segments().size());
+        return all.thenCompose(
+                        entries -> decide(session, entries.sorted(deepestFirst).toList(), needsQueue))
+                .exceptionallyCompose(failure -> afterConflict(session, Failures.cause(failure)));
+    }
+
+    private CompletableFuture<Result> decide(Session session, List<Entry> entries, boolean needsQueue) {
+        List<Bytes> data = entries.stream()
+                .flatMap(entry -> entry.optionalValue().stream())
+                .toList();
+        if (entries.stream().anyMatch(Entry::isSessionOwned)) {
+            return completedFuture(Result.IN_USE);
+        } else if (data.stream().anyMatch(isFloor)) {
+            return completedFuture(Result.HAS_FLOOR);
+        } else if (entries.isEmpty()) {
+            return removeParents(session, Result.NO_DATA);
+        }
+        Key queue = roots.get(0);
+        if (needsQueue && entries.stream().map(Entry::key).noneMatch(queue::equals)) {
+            // A full backend refuses the queue, and must still allow the deletion.
+            return session.commit(Commit.builder().create(queue, null).build())
+                    .handle((done, failure) -> failure != null && Reason.KEY_EXISTS.isReasonOf(Failures.cause(failure)))
+                    .thenCompose(wasEntered -> wasEntered ? completedFuture(Result.IN_USE) : attempt(session, false));
+        }
+        // The audit record takes one operation.
+        int room = Math.max(1, session.capabilities().maxCommitSize() - 1);
+        if (entries.size() > room) {
+            // Too many for one commit. Delete the deepest entries first, which are the empty queues of shards.
+            return session.commit(deleting(entries.subList(0, Math.min(room, entries.size() - room))))
+                    .thenCompose(done -> attempt(session));
+        }
+        return afterRejoinTime()
+                .thenCompose(waited ->
+                        context.auditLog().routineAction("delete", what).commit(session, deleting(entries)))
+                .thenCompose(done -> removeParents(session, data.isEmpty() ? Result.NO_DATA : Result.DELETED));
+    }
+
+    private CompletableFuture<Void> afterRejoinTime() {
+        if (rejoinTime == null || rejoinTime.isZero()) {
+            return completedFuture(null);
+        }
+        CompletableFuture<Void> timer = new CompletableFuture<>();
+        context.schedule(rejoinTime, () -> timer.complete(null));
+        return timer;
+    }
+
+    private static Commit deleting(List<Entry> entries) {
+        Commit.Builder commit = Commit.builder();
+        entries.forEach(commit::delete);
+        return commit.build();
+    }
+
+    private CompletableFuture<Result> removeParents(Session session, Result result) {
+        return CompletableFuture.allOf(
+                        roots.stream().map(root -> removeParents(session, root)).toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> result);
+    }
+
+    private CompletableFuture<Void> removeParents(Session session, Key root) {
+        if (rejoinTime == null || !root.equals(roots.get(0))) {
+            return RecipeKeys.removeEmptyAbove(session, root);
+        }
+        // The backend does not remove the parents of a queue that this deletion has created.
+        return RecipeKeys.removeEmpty(
+                session,
+                Stream.iterate(
+                                root,
+                                key -> key.segments().size() > 1,
+                                key -> key.parent().orElseThrow())
+                        .skip(1)
+                        .toList());
+    }
+
+    private CompletableFuture<Result> afterConflict(Session session, Throwable failure) {
+        if (Reason.NO_SUCH_KEY.isReasonOf(failure)) {
+            // The backend has removed an empty queue, or another deletion was faster.
+            return attempt(session);
+        }
+        return Reason.HAS_CHILDREN.isReasonOf(failure) || Reason.UNEXPECTED_REVISION.isReasonOf(failure)
+                ? completedFuture(Result.IN_USE)
+                : CompletableFuture.failedFuture(failure);
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.breaker.circuit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.breaker.internal.circuit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.config.binding;
-
-import org.jspecify.annotations.NullMarked;

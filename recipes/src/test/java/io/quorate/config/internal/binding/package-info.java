@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.config.internal.binding;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.config.publishing;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.breaker.internal.sharing;
+
+import org.jspecify.annotations.NullMarked;

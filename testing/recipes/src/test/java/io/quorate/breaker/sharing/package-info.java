@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.breaker.sharing;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.client;
-
-import org.jspecify.annotations.NullMarked;

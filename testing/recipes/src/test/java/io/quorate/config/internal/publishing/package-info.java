@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.config.internal.publishing;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.config.internal.watching;
+
+import org.jspecify.annotations.NullMarked;

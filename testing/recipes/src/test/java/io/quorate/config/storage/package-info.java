@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.config.storage;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.config.watching;
-
-import org.jspecify.annotations.NullMarked;

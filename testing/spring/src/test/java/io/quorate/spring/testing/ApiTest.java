@@ -1,5 +1,0 @@
-package io.quorate.spring.testing;
-
-import io.quorate.api.testing.ApiContract;
-
-final class ApiTest extends ApiContract {}

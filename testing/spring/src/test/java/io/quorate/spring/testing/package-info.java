@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.spring.testing;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.testing.spring;
+
+import org.jspecify.annotations.NullMarked;
