@@ -111,7 +111,7 @@ final class LockDeadlinesTest {
     @Test
     void acquireEndsInTimeWhenTheConnectionBreaksAfterTheServerCommitted() throws Exception {
         // The queue exists, so that one request is enough to create the ticket.
-        acquire().closeAsync().get(10, TimeUnit.SECONDS);
+        lock.acquire().closeAsync().get(10, TimeUnit.SECONDS);
         proxy.cutReplies();
         CompletableFuture<End> ending = inBackground(this::acquire);
         await().until(() -> tickets().size() == 1);
