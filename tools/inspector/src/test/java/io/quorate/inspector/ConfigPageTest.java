@@ -234,7 +234,7 @@ final class ConfigPageTest extends PageInBrowser {
         awaitText(".answers", "1 of 1 instances accept it", "may need a restart for limit");
         submit("Publish");
 
-        awaitText("aside", "for pid-1 (" + second + ")", "may need a restart for limit", "the pool is empty");
+        awaitText("aside", "for pid-1 (" + second + ")", "may need a restart\nfor limit", "the pool is empty");
         assertFits("CONFIG-restart");
     }
 
