@@ -28,11 +28,13 @@ final class MixedFixture extends ZooKeeperFixture {
     private final PortServers servers;
     private final List<Backend> mixed = new ArrayList<>();
     private final AtomicInteger opened;
+    private final boolean inProcessFirst;
 
     /** Creates a fixture whose first session is an in-process one, or else one over the port. */
     MixedFixture(PortServers servers, boolean inProcessFirst) {
         super(servers, Key.ROOT, newName(), Duration.ofMillis(100));
         this.servers = servers;
+        this.inProcessFirst = inProcessFirst;
         this.opened = new AtomicInteger(inProcessFirst ? 0 : 1);
         mixed.add(new MixedBackend(super.backend()));
     }
@@ -52,9 +54,10 @@ final class MixedFixture extends ZooKeeperFixture {
             return (opened.getAndIncrement() % 2 == 0 ? own : remote).open(options);
         }
 
+        /** Returns those of the first session. The two kinds differ in their default session timeout. */
         @Override
         public Capabilities capabilities() {
-            return remote.capabilities();
+            return (inProcessFirst ? own : remote).capabilities();
         }
 
         @Override
