@@ -6,6 +6,7 @@ import io.quorate.ForAuthors;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendProvider;
+import java.io.File;
 import java.net.URI;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -133,7 +134,8 @@ public final class EmbeddedBackendProvider implements BackendProvider {
             throw refused("the percent escapes of the directory are not UTF-8");
         }
         try {
-            return Path.of(path);
+            // Unlike Path.of, File accepts the slash before a Windows drive, as in /C:/data.
+            return new File(path).toPath();
         } catch (InvalidPathException e) {
             throw refused("the directory is not a valid path (" + e.getReason() + ")");
         }

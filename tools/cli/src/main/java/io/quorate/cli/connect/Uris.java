@@ -1,6 +1,7 @@
 package io.quorate.cli.connect;
 
 import io.quorate.spi.Backends;
+import java.io.File;
 import java.net.URI;
 import java.nio.file.Path;
 
@@ -17,7 +18,8 @@ public final class Uris {
     public static String existing(String uri) {
         if (uri.matches("(?i)embedded:/.*")) {
             String directory = URI.create(uri).getPath();
-            if (!hasData(Path.of(directory))) {
+            // Unlike Path.of, File accepts the slash before a Windows drive, as in /C:/data.
+            if (!hasData(new File(directory).toPath())) {
                 throw new IllegalArgumentException(
                         directory + " has no data of Quorate; check the directory in the URI");
             }
