@@ -15,6 +15,7 @@ import io.quorate.spi.Backend;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.support.FileModes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -331,7 +332,9 @@ final class DurableEnsemble implements AutoCloseable {
                 Path copy = to.resolve(from.relativize(file).toString());
                 if (Files.isDirectory(file)) {
                     Files.createDirectories(copy);
-                    Files.setPosixFilePermissions(copy, Files.getPosixFilePermissions(file));
+                    if (FileModes.areSupported(copy)) {
+                        Files.setPosixFilePermissions(copy, Files.getPosixFilePermissions(file));
+                    }
                 } else if (!file.getFileName().toString().startsWith("lock")) {
                     // Opening and closing a lock file would give the lock up.
                     Files.copy(file, copy);

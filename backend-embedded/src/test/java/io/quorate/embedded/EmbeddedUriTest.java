@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,6 +74,7 @@ final class EmbeddedUriTest {
         "embedded:///var/lib/app?members=5, /var/lib/app, 5",
         "embedded:/var/my%20lib/a%3Fb, /var/my lib/a?b, 1",
     })
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a directory name contains a question mark")
     void uriWithADirectoryIsDurable(String uri, String path, int members) {
         EnsembleOptions config = parse(uri);
         assertThat(config.directory()).contains(Path.of(path));
@@ -116,6 +119,7 @@ final class EmbeddedUriTest {
      * text.
      */
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows reads two leading slashes as a network path")
     void acceptedUriMeansExactlyWhatItsPartsSay() {
         String[] parts = {
             "/", "/", "data", "a b", "%20", "%2C", "%C3%A9", "%FF", "?", "&", ";", "members=3", "?members=3", "#"
@@ -144,7 +148,7 @@ final class EmbeddedUriTest {
     }
 
     private Backend backend() {
-        return new EmbeddedBackendProvider().create(URI.create("embedded:" + directory + "/data?members=3"));
+        return new EmbeddedBackendProvider().create(URI.create("embedded:" + directory.resolve("data").toUri().getRawPath() + "?members=3"));
     }
 
     @Test
@@ -165,7 +169,7 @@ final class EmbeddedUriTest {
     void directoryThatCannotBeCreatedIsNamedWithTheReason() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
 
-        assertThatThrownBy(() -> Quorate.open("embedded:" + file.resolve("data")))
+        assertThatThrownBy(() -> Quorate.open("embedded:" + file.resolve("data").toUri().getRawPath()))
                 .isInstanceOfSatisfying(
                         DataDirectoryException.class,
                         refused -> assertThat(refused.reason()).isEqualTo(DataDirectoryException.Reason.INACCESSIBLE))

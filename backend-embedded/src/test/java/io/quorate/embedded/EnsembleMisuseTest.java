@@ -299,7 +299,7 @@ final class EnsembleMisuseTest {
     @SuppressWarnings("try") // Closing early is what the test is about.
     void sessionOfABackendWhoseEnsembleCannotStartFailsOnItsEventLoop() throws IOException {
         Path file = Files.writeString(parent.resolve("file"), "x");
-        try (Backend backend = new EmbeddedBackendProvider().create(URI.create("embedded:" + file))) {
+        try (Backend backend = new EmbeddedBackendProvider().create(URI.create("embedded:" + file.toUri().getRawPath()))) {
             AtomicReference<String> thread = new AtomicReference<>();
             CompletableFuture<Boolean> reported = backend.open(OPTIONS).handle((session, failure) -> {
                 thread.set(Thread.currentThread().getName());

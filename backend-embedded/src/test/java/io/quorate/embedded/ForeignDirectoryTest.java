@@ -32,7 +32,7 @@ final class ForeignDirectoryTest {
         URI {
             @Override
             void open(Path directory) throws InterruptedException {
-                Quorate.open("embedded:" + directory).close();
+                Quorate.open("embedded:" + directory.toUri().getRawPath()).close();
             }
         },
         ENSEMBLE {

@@ -12,6 +12,7 @@ import io.quorate.breaker.guard.GuardedBackendOptions;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Backends;
+import io.quorate.support.FileModes;
 import io.quorate.support.FreePorts;
 import io.quorate.support.RealTime;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +29,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,8 +52,7 @@ final class MemberUriTest {
         for (int port : FreePorts.find(3)) {
             ports.add(port);
         }
-        Files.setPosixFilePermissions(
-                Files.writeString(directory.resolve("cluster.key"), KEY), PosixFilePermissions.fromString("rw-------"));
+        FileModes.restrictToOwner(Files.writeString(directory.resolve("cluster.key"), KEY));
     }
 
     @AfterEach
@@ -124,6 +125,7 @@ final class MemberUriTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the file name contains a backslash")
     void pathIsLiteralAndMayBeRelative() throws Exception {
         uri(1, 1);
         Path odd = Files.move(file(1), directory.resolve("my app+1 100%20 [a]#\\.properties"));

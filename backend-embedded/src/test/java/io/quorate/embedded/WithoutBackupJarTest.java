@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.quorate.Quorate;
+import io.quorate.support.FileModes;
 import io.quorate.support.FreePorts;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -77,7 +77,7 @@ final class WithoutBackupJarTest {
 
     private Path writeSettings(String further) throws IOException {
         Path key = Files.writeString(directory.resolve("cluster.key"), "5ec2e7".repeat(11));
-        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        FileModes.restrictToOwner(key);
         String settings = """
                 cluster=alone
                 member=1

@@ -9,6 +9,7 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.testing.TcpProxy;
 import io.quorate.suite.testing.ProcessWideTestsRunAlone;
+import io.quorate.support.NeedsPostgres;
 import io.quorate.support.postgres.PostgresServer;
 import java.io.IOException;
 import java.sql.Connection;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A test with a server of its own, which it may change and break. All that it opens is closed afterwards. */
 @ExtendWith(ProcessWideTestsRunAlone.class)
+@NeedsPostgres
 abstract class ServerTest {
 
     /** Long enough for a healthy session on a busy machine. */

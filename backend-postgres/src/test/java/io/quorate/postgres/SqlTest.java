@@ -3,6 +3,7 @@ package io.quorate.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.suite.testing.ProcessWideTestsRunAlone;
+import io.quorate.support.NeedsPostgres;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -22,6 +23,7 @@ import org.postgresql.PGNotification;
  */
 @ExtendWith(ProcessWideTestsRunAlone.class)
 @ResourceLock("shared database")
+@NeedsPostgres
 abstract class SqlTest {
 
     static final SharedDatabase DATABASE = new SharedDatabase();

@@ -21,6 +21,7 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
+import io.quorate.support.FileModes;
 import io.quorate.testing.AlteredBackend;
 import io.quorate.testing.RecipeContract;
 import java.nio.file.Files;
@@ -133,7 +134,9 @@ final class BackupTest extends RecipeContract {
                         .backup(file, replacing().allow(Doubt.EMPTY_SOURCE).build()))
                 .hasMessageContaining("other-data");
         backups("source").backup(file, replacing().build());
-        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        if (FileModes.areSupported(file)) {
+            assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
         try (Stream<Path> files = Files.list(directory)) {
             assertThat(files).containsExactlyInAnyOrder(file, Path.of(file + ".previous"));
         }

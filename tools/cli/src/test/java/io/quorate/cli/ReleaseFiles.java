@@ -10,10 +10,10 @@ import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
+import io.quorate.support.FileModes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,8 +75,8 @@ final class ReleaseFiles {
                 Path file = directory.resolve(entry.getName());
                 Path parent = Files.createDirectories(requireNonNull(file.getParent()));
                 Files.copy(in, file);
-                Files.setPosixFilePermissions(parent, PosixFilePermissions.fromString("rwx------"));
-                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+                FileModes.restrictToOwner(parent);
+                FileModes.restrictToOwner(file);
             }
         }
     }

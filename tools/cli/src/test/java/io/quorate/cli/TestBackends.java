@@ -82,7 +82,7 @@ public final class TestBackends {
                 bootstrap=true
                 key.file=%s
                 """.formatted(
-                        FreePorts.find(1).get(0), key));
+                        FreePorts.find(1).get(0), key.getFileName()));
     }
 
     static long token(Quorate client) throws InterruptedException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
+import io.quorate.support.NeedsPostgres;
 import io.quorate.support.postgres.PostgresServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 /** Runs each command on a database that Quorate has never used. */
+@NeedsPostgres
 final class WrongDatabaseTest {
 
     /** These write the first data, or use no URI. */

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.samples.support.Timeline;
+import io.quorate.support.NeedsPostgres;
 import io.quorate.support.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -16,6 +17,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
+@NeedsPostgres
 final class FencingSamplesTest {
 
     @AutoClose

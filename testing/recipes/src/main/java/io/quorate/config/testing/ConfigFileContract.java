@@ -6,6 +6,7 @@ import io.quorate.Quorate;
 import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.spi.testing.FaultKind;
+import io.quorate.support.FileModes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +33,10 @@ abstract class ConfigFileContract extends ConfigRolloutContract {
         publish(writer, limits(1, 5));
         ConfigSnapshot<Limits> kept = first(limitsWatcher().lastGoodFile(file).start(writer));
         eventually(() -> Files.exists(file), "the file is written");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                .isEqualTo("rw-------");
+        if (FileModes.areSupported(file)) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                    .isEqualTo("rw-------");
+        }
         await(writer.closeAsync());
 
         fixture().stopService();
@@ -78,8 +81,10 @@ abstract class ConfigFileContract extends ConfigRolloutContract {
         assertThat(refusalOf(file, NAME)).contains("was changed");
         Files.write(file, whole);
         assertThat(refusalOf(file, "shop/payments")).contains("belongs to configuration 'shop/orders'");
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
-        assertThat(refusalOf(file, NAME)).contains("other users may write it");
+        if (FileModes.areSupported(file)) {
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
+            assertThat(refusalOf(file, NAME)).contains("other users may write it");
+        }
         fixture().startService();
     }
 

@@ -19,9 +19,12 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs real processes under a lease whose proof the test decides. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs sh, setsid and /proc")
 public final class GuardedProcessTest {
 
     private static final Duration GRACE = Duration.ofSeconds(5);

@@ -11,6 +11,7 @@ import io.quorate.spring.QuorateDataSource;
 import io.quorate.spring.TransactionFence;
 import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import io.quorate.support.Full;
+import io.quorate.support.NeedsPostgres;
 import io.quorate.support.postgres.PostgresServer;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -42,6 +43,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** The backend that an application gets for its data sources, properties and environment variables. */
 @ExtendWith(OutputCaptureExtension.class)
+@NeedsPostgres
 final class BackendChoiceTest {
 
     @AutoClose

@@ -20,13 +20,13 @@ import io.quorate.spi.Backend;
 import io.quorate.spring.QuorateBuilderCustomizer;
 import io.quorate.spring.QuorateConnectionDetails;
 import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
+import io.quorate.support.FileModes;
 import io.quorate.support.FreePorts;
 import io.quorate.support.Gate;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -34,6 +34,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -257,7 +259,7 @@ final class QuorateAutoConfigurationTest {
     @Test
     void instanceRunsAMemberOfAQuorum(@TempDir Path directory) throws IOException {
         Path key = Files.writeString(directory.resolve("cluster.key"), "0123456789abcdef".repeat(4));
-        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        FileModes.restrictToOwner(key);
         Path file = Files.write(
                 directory.resolve("member.properties"),
                 List.of(
@@ -279,6 +281,7 @@ final class QuorateAutoConfigurationTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot rename a directory with open files")
     void startNamesTheCauseIfTheMemberHalts(@TempDir Path volume) throws IOException {
         Path key = Files.writeString(Files.createTempFile(volume, "cluster", ".key"), "5a".repeat(32));
         Thread starting = Thread.currentThread();

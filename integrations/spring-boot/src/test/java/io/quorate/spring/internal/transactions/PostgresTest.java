@@ -18,6 +18,7 @@ import io.quorate.spi.Backend;
 import io.quorate.spring.Locked;
 import io.quorate.spring.TransactionFence;
 import io.quorate.support.Gate;
+import io.quorate.support.NeedsPostgres;
 import io.quorate.support.postgres.PostgresServer;
 import java.util.List;
 import java.util.function.Consumer;
@@ -40,6 +41,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** An application that has only a data source. */
+@NeedsPostgres
 final class PostgresTest {
 
     @AutoClose
