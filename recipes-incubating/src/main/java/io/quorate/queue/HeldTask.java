@@ -350,8 +350,20 @@ final class HeldTask extends ForwardingLease implements TaskLease {
                 settled.complete(null);
                 onEnd.accept(this);
             } else {
-                context.schedule(PAUSE, () -> returnToQueue(next));
+                // A client that closes drops its timers. The end of its session then frees the task.
+                Subscription ending = session.onState(state -> settleIfEnded(session));
+                settleIfEnded(session);
+                context.schedule(PAUSE, () -> {
+                    ending.close();
+                    returnToQueue(next);
+                });
             }
         });
+    }
+
+    private void settleIfEnded(Session session) {
+        if (session.state().isTerminal()) {
+            settled.complete(null);
+        }
     }
 }

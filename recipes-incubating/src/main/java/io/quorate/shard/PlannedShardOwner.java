@@ -254,8 +254,8 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
             for (int index : slot.owned()) {
                 served.computeIfAbsent(index, this::compete);
             }
-            handOver();
         });
+        handOver();
     }
 
     /** Returns what the plan gives to this instance; empty if the instance is unknown to it, or may not serve. */
@@ -278,10 +278,14 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
                     leave(shard);
                 }
             });
-            if (isHandingOver && planned.isEmpty() && served.isEmpty()) {
-                leaveAll();
-            }
         });
+        if (isHandingOver && (!hasSuccessor() || hasNoShard())) {
+            leaveAll();
+        }
+    }
+
+    private boolean hasNoShard() {
+        return served.isEmpty() && mine().map(slot -> slot.owned().isEmpty()).orElse(true);
     }
 
     private void leave(ServedShard shard) {
@@ -330,11 +334,12 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
      * reserved for the restart of this instance.
      */
     private boolean othersCanTakeOver() {
-        return watch.isConnected()
-                && settings.returnGrace().isZero()
-                && view.members().stream()
-                        .anyMatch(member ->
-                                member.joined() != self() && member.weight() > 0 && member.fits(settings.shards()));
+        return watch.isConnected() && settings.returnGrace().isZero() && hasSuccessor();
+    }
+
+    private boolean hasSuccessor() {
+        return view.members().stream()
+                .anyMatch(member -> member.joined() != self() && member.weight() > 0 && member.fits(settings.shards()));
     }
 
     @Override

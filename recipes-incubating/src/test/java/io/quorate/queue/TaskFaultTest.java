@@ -271,6 +271,20 @@ final class TaskFaultTest extends RecipeContract {
         assertThat(closed).isDone();
     }
 
+    @Test
+    void refusedReturnOfATaskEndsWithItsClient() {
+        Quorate client = altered();
+        put(TaskQueue.builder(NAME).build(client), 1);
+        TaskLease task = await(TaskQueue.builder(NAME).build(client).takeAsync());
+        refuseEach("commit");
+
+        CompletableFuture<Void> returned = task.releaseAsync();
+        time().advance(Duration.ofMillis(100));
+        await(client.closeAsync());
+
+        assertThat(returned).isCompleted();
+    }
+
     // ---- short forms
 
     /** Opens the client whose requests the fields of this test record and alter. */
@@ -283,6 +297,13 @@ final class TaskFaultTest extends RecipeContract {
             return fault == null ? call.get() : fault.apply(call);
         });
         return open(backend, options("altered"));
+    }
+
+    private void refuseEach(String operation) {
+        faults.put(operation, call -> {
+            refuseEach(operation);
+            return CompletableFuture.failedFuture(new TooLargeException("entries", 1, 2));
+        });
     }
 
     private void refuseNext(String operation) {

@@ -42,6 +42,17 @@ final class ShardHandOverTest extends ShardsOnModel {
     }
 
     @Test
+    void ownersThatCloseTogetherDoNotWaitForEachOther() {
+        ShardOwner a = host("a").start(2);
+        ShardOwner b = host("b").start(2);
+
+        CompletableFuture<Void> closed = CompletableFuture.allOf(a.closeAsync(), b.closeAsync());
+        pass(500);
+
+        assertThat(closed).isDone();
+    }
+
+    @Test
     void closingOwnerTakesNoShardWithItsNextSession() {
         ShardHost a = host("a");
         CompletableFuture<Void> closed = a.startSlow(4).closeAsync();

@@ -51,6 +51,7 @@ final class ErrorWatch {
     private final Key entry;
     private final Timer timer;
     private final Supplier<Collection<InstanceEntry>> group;
+    private final Runnable onRound;
 
     /** Divides the false alarms among all rounds of all stages, which is the Bonferroni correction. */
     private final double level;
@@ -78,17 +79,20 @@ final class ErrorWatch {
      * Creates a watch that is idle.
      *
      * @param group returns the instances to compare, whether they are updated or not
+     * @param onRound runs when the timer has ended a round, which may have found a problem
      */
     ErrorWatch(
             Session session,
             Key entry,
             RolloutPlan plan,
             Executor executor,
-            Supplier<Collection<InstanceEntry>> group) {
+            Supplier<Collection<InstanceEntry>> group,
+            Runnable onRound) {
         this.session = session;
         this.entry = entry;
         this.timer = new Timer(session, executor);
         this.group = group;
+        this.onRound = onRound;
         this.level = FALSE_ALARMS / plan.stages().size() / (plan.bakeTime().dividedBy(INTERVAL) + 1);
     }
 
@@ -148,7 +152,10 @@ final class ErrorWatch {
     private void askRepeatedly() {
         ask();
         Duration ofFleet = INTERVAL_PER_INSTANCE.multipliedBy(group.get().size());
-        timer.set(ofFleet.compareTo(INTERVAL) > 0 ? ofFleet : INTERVAL, this::askRepeatedly);
+        timer.set(ofFleet.compareTo(INTERVAL) > 0 ? ofFleet : INTERVAL, () -> {
+            askRepeatedly();
+            onRound.run();
+        });
     }
 
     private void ask() {

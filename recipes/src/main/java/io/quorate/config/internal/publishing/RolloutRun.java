@@ -123,7 +123,7 @@ final class RolloutRun {
         this.marker = store.newKey(ConfigTree.ROLLOUT);
         this.question = store.newKey(ConfigTree.COUNTS);
         this.timer = new Timer(store.session(), executor);
-        this.errors = new ErrorWatch(store.session(), question, plan, executor, this::users);
+        this.errors = new ErrorWatch(store.session(), question, plan, executor, this::users, () -> onChange.run());
     }
 
     CompletableFuture<Publication> begin() {

@@ -54,6 +54,8 @@ public final class RecipeLifecycle
     /** How long an interrupted {@link LeaderOnly} method may take to end before another instance leads. */
     private static final Duration LEADER_ONLY_TIMEOUT = Duration.ofSeconds(5);
 
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
     private final Quorate quorate;
     private final ConfigurableListableBeanFactory beans;
     private final AnnotatedMethods methods;
@@ -179,12 +181,21 @@ public final class RecipeLifecycle
     /** Watches the leader until the returned future completes or is cancelled. */
     private CompletableFuture<?> whenDecided(LeaderOnlyWork work, Candidate candidate, SessionId own) {
         Watcher<Optional<Contender>> watcher = Candidate.watchLeader(quorate, candidate.name());
-        // A candidate may also wait behind another one of its own client.
-        CompletableFuture<?> follows = watcher.awaitAsync(leader -> candidate.isWaiting()
-                || (leader.isPresent() && !leader.get().session().equals(own)));
-        CompletableFuture<?> decided = CompletableFuture.anyOf(work.whenLeading(), follows);
+        CompletableFuture<?> follows = watcher.awaitAsync(
+                leader -> leader.isPresent() && !leader.get().session().equals(own));
+        CompletableFuture<Object> decided = CompletableFuture.anyOf(work.whenLeading(), follows);
         decided.whenComplete((done, failure) -> watcher.close());
+        completeWhenWaiting(candidate, decided);
         return decided;
+    }
+
+    /** A candidate may wait behind another one of its own client. No event reports that, so this method polls. */
+    private void completeWhenWaiting(Candidate candidate, CompletableFuture<Object> decided) {
+        if (candidate.isWaiting()) {
+            decided.complete(candidate);
+        } else if (!decided.isDone()) {
+            quorate.context().schedule(POLL_INTERVAL, () -> completeWhenWaiting(candidate, decided));
+        }
     }
 
     private static void awaitAll(List<CompletableFuture<?>> futures, Duration atMost) {
