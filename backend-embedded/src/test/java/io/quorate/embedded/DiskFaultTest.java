@@ -56,7 +56,7 @@ final class DiskFaultTest {
 
     @Test
     void failedFsyncHaltsOnlyItsFollower() {
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
+        try (DurableEnsemble ensemble = ensemble(3).startAndAwaitAll()) {
             ensemble.write("a", "1");
             int follower = ensemble.follower();
             ensemble.disk(follower).failForce();
@@ -73,7 +73,7 @@ final class DiskFaultTest {
 
     @Test
     void leaderWhoseFsyncFailsLosesItsSeatAndNoAcknowledgedWrite() {
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
+        try (DurableEnsemble ensemble = ensemble(3).startAndAwaitAll()) {
             ensemble.write("a", "1");
             int leader = ensemble.leader();
             ensemble.disk(leader).failForce();
@@ -102,7 +102,7 @@ final class DiskFaultTest {
 
     @Test
     void ensembleWithAFailedMemberCloses() {
-        DurableEnsemble ensemble = ensemble(3).start();
+        DurableEnsemble ensemble = ensemble(3).startAndAwaitAll();
         ensemble.write("a", "1");
         int follower = ensemble.follower();
         ensemble.disk(follower).failForce();
@@ -110,7 +110,7 @@ final class DiskFaultTest {
         awaitFailed(ensemble, follower, "Input/output error");
         ensemble.ensemble().close();
         ensemble.disk(follower).healAll();
-        try (DurableEnsemble again = ensemble(3).start()) {
+        try (DurableEnsemble again = ensemble(3).startAndAwaitAll()) {
             assertThat(again.read("a")).contains("2");
         }
     }
@@ -128,7 +128,7 @@ final class DiskFaultTest {
 
     @Test
     void ensembleWithoutFreeSpaceReadsAndDeletesAndReturnsByItself() {
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
+        try (DurableEnsemble ensemble = ensemble(3).startAndAwaitAll()) {
             ensemble.write("a", "1");
             ensemble.write("b", "1");
             setUsable(ensemble, 0);
@@ -227,7 +227,7 @@ final class DiskFaultTest {
 
     @Test
     void followerWithoutFreeSpaceStandsAsideAndReturnsByItself() {
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
+        try (DurableEnsemble ensemble = ensemble(3).startAndAwaitAll()) {
             ensemble.write("a", "1");
             int follower = ensemble.follower();
             long reserve = DurableEnsemble.SMALL.reserveBytes();
@@ -251,7 +251,7 @@ final class DiskFaultTest {
 
     @Test
     void memberThatStandsAsideComesBackWhenTheOthersAreNoQuorumAnyMore() {
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
+        try (DurableEnsemble ensemble = ensemble(3).startAndAwaitAll()) {
             ensemble.write("a", "1");
             int leader = ensemble.leader();
             int aside = ensemble.follower();
@@ -272,7 +272,7 @@ final class DiskFaultTest {
 
     @Test
     void leaderOnAFullDiskLosesItsSeatAndFollowsOnceThereIsRoom() {
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
+        try (DurableEnsemble ensemble = ensemble(3).startAndAwaitAll()) {
             ensemble.write("a", "1");
             int leader = ensemble.leader();
             ensemble.disk(leader).fill();
@@ -313,7 +313,7 @@ final class DiskFaultTest {
 
     @Test
     void memberThatWaitsForRoomCanBeStoppedAndStartedAgain() {
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
+        try (DurableEnsemble ensemble = ensemble(3).startAndAwaitAll()) {
             ensemble.write("a", "1");
             int follower = fillAFollower(ensemble);
             mendAndRestart(ensemble, follower);
@@ -323,7 +323,7 @@ final class DiskFaultTest {
     @Test
     void receivedSnapshotWaitsForRoom() {
         try (DurableEnsemble ensemble = DurableEnsemble.withSnapshots(parent.resolve("ensemble"), 3, 10)) {
-            ensemble.start();
+            ensemble.startAndAwaitAll();
             ensemble.write("a", "1");
             int follower = ensemble.follower();
             long behind = applied(ensemble, follower);
@@ -339,7 +339,7 @@ final class DiskFaultTest {
 
     @Test
     void stalledLeaderLosesItsSeatAndFollowsOnceItsDiskAnswers() {
-        try (DurableEnsemble ensemble = ensemble(3).start()) {
+        try (DurableEnsemble ensemble = ensemble(3).startAndAwaitAll()) {
             ensemble.write("a", "1");
             int leader = ensemble.leader();
             ensemble.disk(leader).stall();
@@ -376,7 +376,7 @@ final class DiskFaultTest {
     @Test
     void stalledFollowerDelaysNoClient() {
         try (DurableEnsemble ensemble =
-                DurableEnsemble.patient(parent.resolve("ensemble"), 3).start()) {
+                DurableEnsemble.patient(parent.resolve("ensemble"), 3).startAndAwaitAll()) {
             ensemble.write("a", "1");
             ensemble.commonDigest();
             int follower = ensemble.follower();
@@ -395,7 +395,7 @@ final class DiskFaultTest {
     @Test
     void followerThatIsTooFarBehindWithItsDiskLeavesUntilItHasCaughtUp() {
         try (DurableEnsemble ensemble =
-                DurableEnsemble.patient(parent.resolve("ensemble"), 3).start()) {
+                DurableEnsemble.patient(parent.resolve("ensemble"), 3).startAndAwaitAll()) {
             ensemble.write("a", "1");
             int follower = ensemble.idleFollower();
             ensemble.disk(follower).stall();

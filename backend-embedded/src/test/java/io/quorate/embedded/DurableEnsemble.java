@@ -120,6 +120,17 @@ final class DurableEnsemble implements AutoCloseable {
         return this;
     }
 
+    /** Waits for each member. {@link #start()} waits only for a quorum, so a fault could hit a member that joins. */
+    DurableEnsemble startAndAwaitAll() {
+        start();
+        eventually(
+                () -> ensemble.host()
+                        .onLoop(() -> ensemble.host().members().stream()
+                                .allMatch(member -> member.isServing() && member.mayVote())),
+                "all members serve and vote");
+        return this;
+    }
+
     EmbeddedEnsemble ensemble() {
         return ensemble;
     }

@@ -32,8 +32,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The promises of an ensemble to its user. */
+@Isolated("checks the threads of the whole JVM")
 class EmbeddedEnsembleTest {
 
     private static final Key KEY = Key.of("/a");

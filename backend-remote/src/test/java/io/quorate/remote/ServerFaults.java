@@ -177,9 +177,10 @@ final class ServerFaults implements AutoCloseable {
         try {
             for (int server = 0; server < ServerProcesses.SIZE; server++) {
                 servers.admitOnlyTo(server);
-                Future<List<Contest>> others = threads.submit(() -> contests(() -> curator(servers)));
+                // Curator comes first, because it waits without a timeout. On a busy machine, the first TLS handshake
+                // of a new server process takes longer than Quorate's connection timeout.
+                curator.contests.addAll(contests(() -> curator(servers)));
                 quorate.contests.addAll(contests(() -> quorate(servers)));
-                curator.contests.addAll(others.get());
             }
             servers.admitOnlyTo(-1);
             for (int victim : victims) {

@@ -143,9 +143,13 @@ public class ZooKeeperFixture extends RealTimeFixture {
         this.backend = make();
     }
 
-    /** Returns a namespace that no other fixture has. */
+    /**
+     * Returns a namespace that no other fixture has. All these names have the same hash code, as "Aa" and "BB" do. The
+     * hash code of a path selects its stripe, so counts of requests would otherwise depend on the order of the tests.
+     */
     protected static Key newName() {
-        return Key.of("fixture-" + FIXTURES.incrementAndGet());
+        String bits = Long.toBinaryString((1 << 15) + FIXTURES.incrementAndGet());
+        return Key.of("fixture-" + bits.replace("0", "Aa").replace("1", "BB"));
     }
 
     private ZooKeeperBackend make() {

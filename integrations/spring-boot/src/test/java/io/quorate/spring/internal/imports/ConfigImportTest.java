@@ -62,7 +62,7 @@ final class ConfigImportTest extends ImportFixture {
     @Validated
     @ConfigurationProperties("shipping")
     static class Shipping {
-        @Max(30)
+        @Max(value = 30, message = "must be at most {value}")
         private volatile int maxDays = 3;
 
         public int getMaxDays() {
@@ -173,7 +173,7 @@ final class ConfigImportTest extends ImportFixture {
         assertRefused(set("shipping.max-dais", "5"), "shipping.max-dais: unknown key");
         assertRefused(set("discount", "five"), "discount: the value is not a valid int (Prices)");
         assertRefused(set("greeting", "hi").remove("discount"), "discount: missing");
-        assertRefused(set("shipping.max-days", "31"), "shipping.maxDays: must be less than or equal to 30");
+        assertRefused(set("shipping.max-days", "31"), "shipping.maxDays: must be at most 30");
         assertRefused(set("shipping.max-days", "1").set("shipping.maxDays", "2"), "occurs twice");
         assertRefused(set("bank.timeout", "soon"), "bank.timeout: the value is not a valid Duration");
         assertRefused(set("bank.timeout", "0"), "the timeout must not be zero");
