@@ -72,6 +72,8 @@
     <maven.source.skip>${unpublished}</maven.source.skip>
     <cyclonedx.skip>${documentation.skip}</cyclonedx.skip>
     <lint>all</lint>
+    <!-- The gate checks the formatting, with -Dchecks. -->
+    <formatting.phase>none</formatting.phase>
     <!-- Tests cause failures on purpose, so loggers are off; -Dtest.log=debug turns them on. A test that reads a log names its logger in the
          simplelogger.properties of its module's test resources. -->
     <test.log>off</test.log>
@@ -89,6 +91,12 @@
     <!-- Most tests are over before the second compiler has paid for itself; it took more than half of the processors' time. The simulation of .ci/run uses
          both, and so do tests with -Dtest.jvm=-ea -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
+    <!-- With one or two processors, the JDK's futures avoid the common pool, which hides faults. -->
+    <test.processors>4</test.processors>
+    <!-- JUnit interrupts a test after the first time. If it still runs, HangWatchdog ends its JVM after the second. -->
+    <test.timeout>100 s</test.timeout>
+    <test.watchdog>PT115S</test.watchdog>
+    <test.quickTier>true</test.quickTier>
     <!-- Prose says what a parameter is where it needs saying: a missing tag is no error, a missing comment is (.ci/run). -->
     <doclint>all,-missing</doclint>
     <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
@@ -471,7 +479,7 @@
             <!-- Tests are package-private and share the packages they test; the class path lets them. -->
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${test.jvm}</argLine>
+            <argLine>${test.jvm} -XX:ActiveProcessorCount=${test.processors}</argLine>
             <forkCount>2</forkCount>
             <statelessTestsetInfoReporter>
               <disable>true</disable>
@@ -481,7 +489,9 @@
             <forkedProcessTimeoutInSeconds>2400</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
-                junit.jupiter.execution.timeout.default = 5 m
+                junit.jupiter.execution.timeout.default = ${test.timeout}
+                junit.jupiter.execution.timeout.threaddump.enabled = true
+                quorate.watchdog = ${test.watchdog}
                 junit.jupiter.execution.parallel.enabled = ${test.parallel}
                 junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
                 junit.jupiter.execution.parallel.config.strategy = fixed
@@ -610,7 +620,7 @@
         <executions>
           <execution>
             <id>formatted</id>
-            <phase>verify</phase>
+            <phase>${formatting.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -735,6 +745,9 @@
       </activation>
       <properties>
         <test.excluded>full,${test.unsupported}</test.excluded>
+        <test.timeout>5 m</test.timeout>
+        <test.watchdog>off</test.watchdog>
+        <test.quickTier>false</test.quickTier>
       </properties>
     </profile>
     <profile>
@@ -747,6 +760,9 @@
       </activation>
       <properties>
         <test.excluded>${test.unsupported}</test.excluded>
+        <test.timeout>5 m</test.timeout>
+        <test.watchdog>off</test.watchdog>
+        <test.quickTier>false</test.quickTier>
         <test.oneVersion>false</test.oneVersion>
       </properties>
     </profile>
@@ -760,6 +776,9 @@
       </activation>
       <properties>
         <test.excluded />
+        <test.timeout>5 m</test.timeout>
+        <test.watchdog>off</test.watchdog>
+        <test.quickTier>false</test.quickTier>
       </properties>
     </profile>
     <profile>
@@ -773,6 +792,9 @@
         <skipTests>true</skipTests>
         <failIfNoTests>true</failIfNoTests>
         <test.excluded />
+        <test.timeout>5 m</test.timeout>
+        <test.watchdog>off</test.watchdog>
+        <test.quickTier>false</test.quickTier>
         <surefire.excludes>**/*$*,**/ApiTest.java,**/ArchitectureTest.java,**/PropertiesTest.java</surefire.excludes>
         <surefire.reportNameSuffix>other-spring-boot</surefire.reportNameSuffix>
       </properties>
@@ -798,6 +820,9 @@
           <name>checks</name>
         </property>
       </activation>
+      <properties>
+        <formatting.phase>verify</formatting.phase>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>

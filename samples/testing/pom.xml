@@ -63,5 +63,12 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
+
+    <!-- The tiers of this project's own tests. An application does not need it. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-testing-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

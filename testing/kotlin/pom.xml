@@ -15,6 +15,8 @@
 
   <properties>
     <unpublished>true</unpublished>
+    <!-- Kotlin's compiler needs half a minute, so these tests belong to the gate. -->
+    <maven.test.skip>${test.quickTier}</maven.test.skip>
     <!-- This module has only tests. -->
     <jar.skipIfEmpty>true</jar.skipIfEmpty>
     <!-- The compiler of Spring Boot 3.5 does not run on JDK 25. -->

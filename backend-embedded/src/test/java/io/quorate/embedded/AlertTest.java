@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@link TlsMembersTest} and {@link EnsembleMemberTest} do the same for the heap, for certificates and for connections;
  * the simulation expects no alert once all faults are over.
  */
+@Gate
 class AlertTest {
 
     private static final int MEMBER = 2;

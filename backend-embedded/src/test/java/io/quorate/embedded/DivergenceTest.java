@@ -9,6 +9,7 @@ import io.quorate.Key;
 import io.quorate.embedded.internal.member.Member;
 import io.quorate.embedded.internal.tree.Corruption;
 import io.quorate.spi.BackendView;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose state is not what a quorum has stops, is set aside, and the others continue. */
+@Gate
 final class DivergenceTest {
 
     @TempDir

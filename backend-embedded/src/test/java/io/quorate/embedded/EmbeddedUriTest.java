@@ -148,7 +148,9 @@ final class EmbeddedUriTest {
     }
 
     private Backend backend() {
-        return new EmbeddedBackendProvider().create(URI.create("embedded:" + directory.resolve("data").toUri().getRawPath() + "?members=3"));
+        return new EmbeddedBackendProvider()
+                .create(URI.create(
+                        "embedded:" + directory.resolve("data").toUri().getRawPath() + "?members=3"));
     }
 
     @Test
@@ -169,7 +171,8 @@ final class EmbeddedUriTest {
     void directoryThatCannotBeCreatedIsNamedWithTheReason() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
 
-        assertThatThrownBy(() -> Quorate.open("embedded:" + file.resolve("data").toUri().getRawPath()))
+        assertThatThrownBy(() ->
+                        Quorate.open("embedded:" + file.resolve("data").toUri().getRawPath()))
                 .isInstanceOfSatisfying(
                         DataDirectoryException.class,
                         refused -> assertThat(refused.reason()).isEqualTo(DataDirectoryException.Reason.INACCESSIBLE))

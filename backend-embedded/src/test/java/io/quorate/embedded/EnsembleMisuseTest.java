@@ -21,6 +21,7 @@ import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;
@@ -172,6 +173,7 @@ final class EnsembleMisuseTest {
     }
 
     @Test
+    @Gate
     void ensembleServesOnlyWhileItHasAQuorum() {
         EnsembleOptions config = EnsembleOptions.builder(3)
                 .connectionTimeout(Duration.ofSeconds(1))
@@ -299,7 +301,8 @@ final class EnsembleMisuseTest {
     @SuppressWarnings("try") // Closing early is what the test is about.
     void sessionOfABackendWhoseEnsembleCannotStartFailsOnItsEventLoop() throws IOException {
         Path file = Files.writeString(parent.resolve("file"), "x");
-        try (Backend backend = new EmbeddedBackendProvider().create(URI.create("embedded:" + file.toUri().getRawPath()))) {
+        try (Backend backend = new EmbeddedBackendProvider()
+                .create(URI.create("embedded:" + file.toUri().getRawPath()))) {
             AtomicReference<String> thread = new AtomicReference<>();
             CompletableFuture<Boolean> reported = backend.open(OPTIONS).handle((session, failure) -> {
                 thread.set(Thread.currentThread().getName());

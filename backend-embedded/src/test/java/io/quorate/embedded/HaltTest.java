@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
+import io.quorate.support.Gate;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member halts only if its data is at risk, and then callers learn the cause. */
 @Timeout(120)
+@Gate
 final class HaltTest {
 
     @Test

@@ -14,6 +14,7 @@ import io.quorate.spi.BackendView;
 import io.quorate.spi.Backends;
 import io.quorate.support.FileModes;
 import io.quorate.support.FreePorts;
+import io.quorate.support.Gate;
 import io.quorate.support.RealTime;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clients that start their member from a {@code member:} URI. */
+@Gate
 final class MemberUriTest {
 
     private static final String KEY = "5ec2e7".repeat(11);

@@ -7,6 +7,7 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,6 +84,7 @@ final class RestartTest {
     }
 
     @Test
+    @Gate
     void sessionThatDoesNotReturnExpiresAfterItsTimeAndNotBefore() throws IOException {
         Path image = parent.resolve("image");
         Duration timeout = Duration.ofSeconds(3);

@@ -19,6 +19,7 @@ import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -38,6 +39,7 @@ import org.postgresql.PGProperty;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** The backend and the fence keep their promises with each setting of the driver, and behind a pool's SQL filter. */
+@Gate
 final class ConnectionSettingsTest extends ServerTest {
 
     /** These decide whether there is a connection that can write at all. */

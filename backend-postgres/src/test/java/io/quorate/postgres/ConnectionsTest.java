@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 
 /** Round trips, pools, the connection for notifications, and failures in the middle of an exchange. */
+@Gate
 final class ConnectionsTest extends ServerTest {
 
     /** With this timeout, the first renewal that could bring a change comes after ten seconds. */
@@ -150,7 +151,6 @@ final class ConnectionsTest extends ServerTest {
     }
 
     @Test
-    @Gate
     void silentListenerIsReplacedAndLosesNoChange() throws Exception {
         TcpProxy proxy = proxy();
         PostgresOptions options = PostgresOptions.builder()

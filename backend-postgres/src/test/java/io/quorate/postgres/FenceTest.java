@@ -202,6 +202,7 @@ final class FenceTest extends ServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"set constraints all immediate", "prepare transaction 'p'"})
+    @Gate
     void nextHolderWaitsForACommitThatWasChecked(String earlyCheck) throws Exception {
         LockLease lease = holder.lock("a").acquire();
         LockLease other = holder.lock("b").acquire();
@@ -227,6 +228,7 @@ final class FenceTest extends ServerTest {
     }
 
     @Test
+    @Gate
     void endedSessionIsRemovedAfterACommitThatWasChecked() throws Exception {
         Connection connection = protectedInsert(holder.lock("a").acquire());
         execute(connection, "set constraints all immediate");

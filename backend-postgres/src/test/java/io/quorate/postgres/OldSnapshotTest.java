@@ -3,6 +3,7 @@ package io.quorate.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** No statement of an exchange reads more buffers because an old snapshot keeps the rows of many used names. */
+@Gate
 final class OldSnapshotTest extends SqlTest {
 
     private static final String BUFFERS = "select sum(pg_stat_get_xact_blocks_fetched(oid)) from pg_class"

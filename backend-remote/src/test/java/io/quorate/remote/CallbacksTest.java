@@ -16,6 +16,7 @@ import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.Watch;
 import io.quorate.spi.kit.SessionEventLoop;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.AbstractList;
@@ -221,6 +222,7 @@ final class CallbacksTest {
     }
 
     @Test
+    @Gate
     void onlyOneClassCreatesCallbacks() throws Exception {
         List<String> creators = new ArrayList<>();
         for (Map.Entry<String, List<String>> file : ConstantPools.symbols().entrySet()) {

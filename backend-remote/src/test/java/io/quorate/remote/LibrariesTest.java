@@ -3,6 +3,7 @@ package io.quorate.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.support.Gate;
 import java.io.File;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
@@ -27,6 +28,7 @@ final class LibrariesTest {
     private static final Pattern CURRENT_JAR = Pattern.compile("(zookeeper|curator|guava)-.*\\.jar");
 
     @Test
+    @Gate
     void backendUsesNothingThatTheOldestLibrariesLack() throws Exception {
         try (URLClassLoader oldest = oldestWith()) {
             List<String> missing = new ArrayList<>();

@@ -7,6 +7,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
 import io.quorate.remote.internal.request.Tickets;
 import io.quorate.remote.testing.ZooKeeperServers;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * A lock continues when ZooKeeper's counter of sequential nodes, which has 32 bits, reaches its end. The server then
  * assigns the largest number again and again, so that the numbers no longer determine the order.
  */
+@Gate
 final class LockSequenceTest {
 
     private static final String QUEUE = "/locks/ledger";

@@ -3,6 +3,7 @@ package io.quorate.embedded.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.internal.member.RuntimeFlaw;
+import io.quorate.support.Gate;
 import io.quorate.support.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ class EngineSimulationTest {
     }
 
     @Test
+    @Gate
     void sameSeedGivesSameTrace() {
         for (long seed = 1; seed <= 5; seed++) {
             List<String> first = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.quorate.embedded.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.internal.zab.ZabPeer;
+import io.quorate.support.Gate;
 import io.quorate.support.Seeds;
 import org.junit.jupiter.api.Test;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * again. In each schedule, one member has lost its disk and returns. Usually, another one crashes around the last
  * write. Finally all members return, and must have applied the whole log and vote.
  */
+@Gate
 class LastWriteTest {
 
     private static final int SCHEDULES = Seeds.count(600);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.remote.testing.LockRoundTrips.Figures;
 import io.quorate.remote.testing.LockRoundTrips.Step;
+import io.quorate.support.Gate;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * The figures that the README publishes: what each step of our lock costs, and beside it, measured in the same run by
  * the same means, what it costs with Curator's, since a comparison is worth what its baseline is.
  */
+@Gate
 class LockRoundTripsTest {
     private static final Map<Step, Figures> QUORATE_LOCK = Map.of(
             Step.COLD_ACQUIRE, new Figures(9, 6, 2),

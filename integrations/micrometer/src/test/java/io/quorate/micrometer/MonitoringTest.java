@@ -17,6 +17,7 @@ import io.quorate.embedded.MemberSecurity;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The dashboard and the alert rules use only meters and labels that real recipes export with default settings. */
+@Gate
 final class MonitoringTest {
 
     private static final Path FILES = Path.of("../../tools/monitoring");

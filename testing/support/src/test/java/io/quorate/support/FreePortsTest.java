@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@Gate
 class FreePortsTest {
 
     private static final int PROCESSES = 4;

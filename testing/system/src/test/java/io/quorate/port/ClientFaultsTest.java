@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.embedded.ZooKeeperPort;
+import io.quorate.support.Gate;
 import io.quorate.testing.junit.Fault;
 import io.quorate.testing.junit.Faults;
 import io.quorate.testing.junit.QuorateTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Faults on command hit the clients of the ZooKeeper port that a test names. */
 @QuorateTest(members = 3)
+@Gate
 final class ClientFaultsTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

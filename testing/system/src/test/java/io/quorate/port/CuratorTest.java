@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPort;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +76,7 @@ final class CuratorTest {
 
     /** The next user of a lock finds its parent, with its access list. */
     @Test
+    @Gate
     void emptyContainerStaysForAMoment() throws Exception {
         CuratorFramework client = client();
         client.createContainers("/locks");

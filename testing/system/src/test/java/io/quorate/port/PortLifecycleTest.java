@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens and closes ports, and the ensembles behind them. */
+@Gate
 final class PortLifecycleTest {
 
     private static final int STARTS = 100;
@@ -38,7 +39,6 @@ final class PortLifecycleTest {
         return Thread.getAllStackTraces().size();
     }
 
-    @Gate
     @Test
     void hundredStartsLeaveNoThreadPortOrFile(@TempDir Path directory) throws IOException {
         // Other tests of this process may start or end a few threads and files meanwhile.

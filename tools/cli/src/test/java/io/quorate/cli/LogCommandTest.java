@@ -24,6 +24,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code quorate log} on the files of a real member. The engine's {@code LogToolTest} covers the details. */
+@Gate
 final class LogCommandTest {
     private static final String MARK = "Z".repeat(4_000);
 
@@ -53,7 +54,6 @@ final class LogCommandTest {
         assertThat(output).contains("leave out --json");
     }
 
-    @Gate
     @Test
     void directoryOfAnotherProcessIsRefused() throws Exception {
         try (EmbeddedEnsemble running = EmbeddedEnsemble.durable(parent, 1).start()) {
@@ -66,7 +66,6 @@ final class LogCommandTest {
         }
     }
 
-    @Gate
     @Test
     @EnabledOnOs(OS.LINUX)
     void unreadableDirectoryIsRefused() throws Exception {

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * fail for users, too: change the code, and never the data.
  */
 @Timeout(180)
+@Gate
 final class ReleaseDataTest {
 
     @TempDir
@@ -64,7 +65,6 @@ final class ReleaseDataTest {
         }
     }
 
-    @Gate
     @ParameterizedTest
     @MethodSource("releases")
     void clientContinuesOnPostgres(Path release) throws Exception {
@@ -84,7 +84,6 @@ final class ReleaseDataTest {
         instance.takeOver();
     }
 
-    @Gate
     @ParameterizedTest
     @MethodSource("releases")
     void clientContinuesOnZooKeeper(Path release) throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
+import io.quorate.support.Gate;
 import io.quorate.support.NeedsPostgres;
 import io.quorate.support.postgres.PostgresServer;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import picocli.CommandLine;
 
 /** Runs each command on a database that Quorate has never used. */
 @NeedsPostgres
+@Gate
 final class WrongDatabaseTest {
 
     /** These write the first data, or use no URI. */

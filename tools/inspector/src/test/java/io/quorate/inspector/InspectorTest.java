@@ -21,6 +21,7 @@ import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Role;
 import io.quorate.spi.Session;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -409,6 +410,7 @@ final class InspectorTest {
     }
 
     @Test
+    @Gate
     void membersAreShownWithoutAQuorumOrASession() throws Exception {
         try (EmbeddedEnsemble three = EmbeddedEnsemble.inMemory(3).start()) {
             three.kill(1);

@@ -9,8 +9,10 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.quorate.internal.Printable;
+import io.quorate.support.Gate;
 import org.junit.jupiter.api.Test;
 
+@Gate
 class ZabArchitectureTest {
 
     private final JavaClasses zab = new ClassFileImporter()

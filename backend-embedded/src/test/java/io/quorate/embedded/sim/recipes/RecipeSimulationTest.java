@@ -3,6 +3,7 @@ package io.quorate.embedded.sim.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import io.quorate.support.Seeds;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -12,6 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Runs the recipes in fixed schedules. The gate searches with new seeds in its stage {@code schedules}. */
+@Gate
 class RecipeSimulationTest {
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.samples.support.Timeline;
+import io.quorate.support.Gate;
 import io.quorate.support.NeedsPostgres;
 import io.quorate.support.postgres.PostgresServer;
 import java.sql.Connection;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 @NeedsPostgres
+@Gate
 final class FencingSamplesTest {
 
     @AutoClose

@@ -14,6 +14,7 @@ import io.quorate.config.Rollout;
 import io.quorate.config.RolloutWithdrawnException;
 import io.quorate.spring.ConfigWatchers;
 import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,7 @@ import org.springframework.web.servlet.function.RouterFunctions;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /** A rollout takes its error rates from a real web server, without any setup. */
+@Gate
 final class RolloutErrorsTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -17,6 +17,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.spi.BackendView.Role;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -205,6 +206,7 @@ class FaultsTest {
     }
 
     @Test
+    @Gate
     void pausedClientRunsNoCallbacksAndLosesItsLock(Quorate holder, Quorate next, Faults faults) throws Exception {
         LockLease lease = holder.lock("orders").acquire();
         AtomicBoolean reported = new AtomicBoolean();

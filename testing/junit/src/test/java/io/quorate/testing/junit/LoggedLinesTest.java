@@ -7,6 +7,7 @@ import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.LockLease;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Checks the log of a process from an operator's point of view. */
+@Gate
 final class LoggedLinesTest {
 
     /** The log does not mention leases that their holders have released. */

@@ -8,6 +8,7 @@ import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedSemaphore;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * A change that is not confirmed within the operation timeout may have happened, or may still happen. If it was
  * reported as failed, the caller could repeat it. A single operation that was not sent by then is withdrawn.
  */
+@Gate
 final class UnconfirmedChangeTest {
 
     private static final Duration A_WHILE = Duration.ofSeconds(10);

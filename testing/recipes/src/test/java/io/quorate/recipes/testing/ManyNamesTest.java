@@ -28,6 +28,7 @@ import io.quorate.spi.testing.ModelService;
 import io.quorate.spi.testing.VirtualEventLoop;
 import io.quorate.spi.testing.VirtualTime;
 import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Uses and closes each recipe under many names, and counts the remaining entries, watches, timers and objects. */
+@Gate
 final class ManyNamesTest extends ModelClients {
 
     private static final int FEW = 10;

@@ -7,6 +7,7 @@ import io.quorate.Guard;
 import io.quorate.Subscription;
 import io.quorate.cli.output.ExitStatus;
 import io.quorate.lease.Lease;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs real processes under a lease whose proof the test decides. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs sh, setsid and /proc")
+@Gate
 public final class GuardedProcessTest {
 
     private static final Duration GRACE = Duration.ofSeconds(5);

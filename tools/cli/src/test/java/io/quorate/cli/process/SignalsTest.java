@@ -3,6 +3,7 @@ package io.quorate.cli.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.support.Gate;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.condition.OS;
 /** Sends a real signal to a JVM of its own. */
 @Timeout(60)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no SIGTERM")
+@Gate
 final class SignalsTest {
 
     /** Receives signals for a moment, and then waits for its end. */

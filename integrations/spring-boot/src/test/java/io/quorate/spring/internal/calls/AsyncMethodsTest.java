@@ -19,6 +19,7 @@ import io.quorate.spring.LockBusyException;
 import io.quorate.spring.Locked;
 import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -220,6 +221,7 @@ public final class AsyncMethodsTest {
     }
 
     @Test
+    @Gate
     void timeoutsAimedAtTheGrantLeaveNothingHeld() throws InterruptedException {
         aimAtGrant(work -> Mono.fromFuture(() -> lock.runAsync(lease -> work.toFuture())));
         aimAtGrant(work -> orders.mono(null, lease -> work));
@@ -377,6 +379,7 @@ public final class AsyncMethodsTest {
     }
 
     @Test
+    @Gate
     void scheduledWorkLastsUntilTheShutdownCancelsIt() {
         Schedules schedules;
         try (AnnotationConfigApplicationContext scheduled = start(Schedules.class)) {

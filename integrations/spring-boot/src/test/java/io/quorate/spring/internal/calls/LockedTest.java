@@ -16,6 +16,7 @@ import io.quorate.spring.CurrentLease;
 import io.quorate.spring.LockBusyException;
 import io.quorate.spring.Locked;
 import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
+import io.quorate.support.Gate;
 import io.quorate.testing.junit.TestEnsemble;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -153,6 +154,7 @@ final class LockedTest {
     }
 
     @Test
+    @Gate
     void silentBackendIsNotABusyLock(@Autowired TestEnsemble quorum) {
         quorum.faults().cut(quorate);
         assertThatThrownBy(() -> orders.pay(new Order(42), Assertions::fail))

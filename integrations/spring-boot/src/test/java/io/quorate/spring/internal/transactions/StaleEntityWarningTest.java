@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.spring.internal.transactions.JpaDifferentialTest.Control;
 import io.quorate.spring.internal.transactions.JpaDifferentialTest.Locks;
+import io.quorate.support.Gate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.WebApplicationType;
@@ -14,6 +15,7 @@ import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
 
 /** When the starter warns of stale entities. The clinic sample tests the second-level cache and the property. */
 @ExtendWith(OutputCaptureExtension.class)
+@Gate
 final class StaleEntityWarningTest {
 
     private static final String WARNING = "a @Locked method can get an entity from before its lock";
