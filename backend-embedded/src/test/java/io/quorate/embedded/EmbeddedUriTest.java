@@ -9,6 +9,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
@@ -59,6 +60,13 @@ final class EmbeddedUriTest {
                 .isEqualTo(addressOf("embedded:/var/lib/app"))
                 .isNotEqualTo(addressOf("embedded:/var/lib/staging"))
                 .isNotEqualTo(addressOf("embedded:?members=1"));
+    }
+
+    @Test
+    void spaceInTheDirectoryNeedsNoEscape() {
+        try (Backend backend = Backends.create("embedded:/var/my lib")) {
+            assertThat(backend.address()).isEqualTo(addressOf("embedded:/var/my%20lib"));
+        }
     }
 
     private static String addressOf(String uri) {

@@ -109,9 +109,11 @@ public final class Backends {
             throw new IllegalArgumentException(
                     "a backend URI is not a JDBC URL; write postgresql://user@host:5432/database");
         }
+        // The name of a directory may have spaces.
+        String escaped = uri.matches("(?i)embedded:/.*") ? uri.replace(" ", "%20") : withEscapedBrackets(uri);
         try {
             // A scheme alone, as in embedded:, is no URI; with an empty query it is one.
-            return new URI(uri.endsWith(":") ? uri + "?" : withEscapedBrackets(uri));
+            return new URI(uri.endsWith(":") ? escaped + "?" : escaped);
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException(printable("not a URI (" + e.getReason() + " at index " + e.getIndex()
                     + "); a backend URI reads like " + EXAMPLE + " or embedded:"));

@@ -17,7 +17,7 @@ public final class Uris {
      */
     public static String existing(String uri) {
         if (uri.matches("(?i)embedded:/.*")) {
-            String directory = URI.create(uri).getPath();
+            String directory = URI.create(uri.replace(" ", "%20")).getPath();
             // Unlike Path.of, File accepts the slash before a Windows drive, as in /C:/data.
             if (!hasData(new File(directory).toPath())) {
                 throw new IllegalArgumentException(
