@@ -47,6 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An error in a callback or in a task of the backend ends the session, instead of leaving it alive and deaf. */
+@Gate
 final class CallbacksTest {
 
     /** The symbol of a lambda that implements one of the client's callback interfaces. */
@@ -222,7 +223,6 @@ final class CallbacksTest {
     }
 
     @Test
-    @Gate
     void onlyOneClassCreatesCallbacks() throws Exception {
         List<String> creators = new ArrayList<>();
         for (Map.Entry<String, List<String>> file : ConstantPools.symbols().entrySet()) {

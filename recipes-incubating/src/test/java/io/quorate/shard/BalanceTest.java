@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Bytes;
 import io.quorate.SessionId;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -136,6 +137,7 @@ class BalanceTest {
      * to.
      */
     @Test
+    @Gate
     void randomChangesKeepTheBalanceWithTheFewestMoves() {
         Random random = new Random(7);
         for (int round = 0; round < 200; round++) {

@@ -6,6 +6,7 @@ import io.quorate.Quorate;
 import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
+import io.quorate.support.Gate;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Services with few shards spread over the instances that they have in common. */
+@Gate
 final class ShardSpreadTest extends RecipeContract {
 
     private static final int SERVICES = 10;

@@ -5,6 +5,7 @@ import io.quorate.shard.testing.ShardDeploymentContract;
 import io.quorate.shard.testing.ShardFailureContract;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
+import io.quorate.support.Gate;
 import io.quorate.testing.OnModel;
 import java.time.Duration;
 import org.junit.jupiter.api.Nested;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contracts of shards on the model backend. */
+@Gate
 final class ModelShardContractTest {
 
     @Nested

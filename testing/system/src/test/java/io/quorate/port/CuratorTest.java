@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Curator and its recipes on an ensemble in this process. */
+@Gate
 final class CuratorTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -76,7 +77,6 @@ final class CuratorTest {
 
     /** The next user of a lock finds its parent, with its access list. */
     @Test
-    @Gate
     void emptyContainerStaysForAMoment() throws Exception {
         CuratorFramework client = client();
         client.createContainers("/locks");

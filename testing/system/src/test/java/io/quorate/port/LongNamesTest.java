@@ -14,6 +14,7 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
+import io.quorate.support.Gate;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients of the port can use names that are too long for a key, as Dubbo does. */
 @Timeout(120)
+@Gate
 final class LongNamesTest {
 
     private static final Key PARENT = Key.of("/p");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPortOptions;
 import io.quorate.port.RawConnection.Packet;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Timeout;
  * A client of the port learns nothing of the nodes that it may not read, and the super user can repair access lists.
  */
 @Timeout(120)
+@Gate
 final class PortAccessTest {
 
     private static final byte[] SUPER = "super:test".getBytes(StandardCharsets.UTF_8);

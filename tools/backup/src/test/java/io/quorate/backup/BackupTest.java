@@ -22,6 +22,7 @@ import io.quorate.spi.Ticker;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.support.FileModes;
+import io.quorate.support.Gate;
 import io.quorate.testing.AlteredBackend;
 import io.quorate.testing.RecipeContract;
 import java.nio.file.Files;
@@ -301,6 +302,7 @@ final class BackupTest extends RecipeContract {
 
     /** Stops a move at each of its commits in turn, as a kill would. */
     @Test
+    @Gate
     void moveThatStopsAtAnyCommitCanBeFinishedOrCancelled() throws Exception {
         Set<String> endings = new HashSet<>();
         for (int commits = 0; !endings.contains("complete"); commits++) {

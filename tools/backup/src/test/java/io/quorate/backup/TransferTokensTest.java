@@ -12,6 +12,7 @@ import io.quorate.SessionId;
 import io.quorate.spi.BackupSupport;
 import io.quorate.spi.Generation;
 import io.quorate.spi.OpenSession;
+import io.quorate.support.Gate;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tokens rise, and leases end in time, across backends whose revisions are unrelated. */
+@Gate
 final class TransferTokensTest extends TwoSites {
 
     private static final long LEAP = 1L << 40;

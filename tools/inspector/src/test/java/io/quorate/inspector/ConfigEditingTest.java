@@ -14,6 +14,7 @@ import io.quorate.config.Rollout;
 import io.quorate.config.RolloutWithdrawnException;
 import io.quorate.config.Secret;
 import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -35,6 +36,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Reads and edits a configuration as the page does. Each response is searched for secrets. */
+@Gate
 final class ConfigEditingTest {
 
     private static final Duration WAIT_LIMIT = Duration.ofMinutes(1);

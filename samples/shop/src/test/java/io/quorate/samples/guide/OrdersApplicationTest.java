@@ -6,12 +6,14 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.Admin;
 import io.quorate.Quorate;
 import io.quorate.spring.CurrentLease;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.RestClient;
 
+@Gate
 final class OrdersApplicationTest {
 
     @Test

@@ -14,6 +14,7 @@ import io.quorate.embedded.MemberStatus;
 import io.quorate.leader.LeaderElection;
 import io.quorate.lease.LockLease;
 import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -39,6 +40,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
  * Runs a lock, an election, a configuration and a breaker in each {@link Lifecycle}. A cell either works, or is refused
  * with advice that leads to a cell that works.
  */
+@Gate
 class LifecyclesTest {
 
     private static final String NAME = "orders";

@@ -7,6 +7,7 @@ import io.quorate.Key;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A client that pauses between a request and its answer measures the life of its session from the request. If it used
  * the time of the answer, two clients could hold one lock.
  */
+@Gate
 class ProvenDeadlineTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);

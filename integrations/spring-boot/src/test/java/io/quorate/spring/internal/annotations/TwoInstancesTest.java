@@ -16,6 +16,7 @@ import io.quorate.spi.Backend;
 import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.test.util.AopTestUtils;
 
 /** Two instances of an application share one quorum. */
+@Gate
 final class TwoInstancesTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

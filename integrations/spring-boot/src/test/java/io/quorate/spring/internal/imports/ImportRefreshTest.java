@@ -12,6 +12,7 @@ import io.quorate.job.JobControl;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeRoots;
 import io.quorate.spring.ClusterScheduled;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -45,6 +46,7 @@ import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.util.Assert;
 
 /** The beans follow changes, and the status names the keys that they do not follow. */
+@Gate
 final class ImportRefreshTest extends ImportFixture {
 
     private static final String IMPORT = "quorate:prices?prefix=shop";

@@ -7,6 +7,7 @@ import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Secret;
 import io.quorate.spring.internal.trial.RecordingSource;
+import io.quorate.support.Gate;
 import jakarta.validation.constraints.Size;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.springframework.core.io.Resource;
 import org.springframework.validation.annotation.Validated;
 
 /** A publisher is less trusted than the application: an import sets allowed keys to data, within limits. */
+@Gate
 final class ImportRulesTest extends ImportFixture {
 
     static final String IMPORT = "quorate:prices?allow=shop&allow=server.tomcat.threads";
