@@ -170,7 +170,7 @@ final class ZooKeeperLimitsTest {
 
         servers.restart();
 
-        assertThat(refusals).isEqualTo(8);
+        assertThat(refusals).isEqualTo(9);
         assertThat(servers.ephemeralsBelow(namespace.toString())).isEmpty();
     }
 

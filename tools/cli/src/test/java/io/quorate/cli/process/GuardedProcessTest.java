@@ -194,10 +194,14 @@ public final class GuardedProcessTest {
     void commandDoesNotStartAfterAFreezeAtTheLastCheck() throws Exception {
         lease.remaining = Duration.ofMillis(600);
         AtomicInteger readings = new AtomicInteger();
+        List<ProcessHandle> others = ProcessHandle.current().children().toList();
         lease.afterReading = () -> {
             // The first reading sets the watchdog's timeout.
             if (readings.incrementAndGet() == 2) {
-                freezeWhileChildRuns("QUORATE_RUN_");
+                // Waits for the watchdog's end. Its command line is empty while setsid starts the shell.
+                await().atMost(WAIT_LIMIT)
+                        .until(() -> ProcessHandle.current().children().allMatch(others::contains));
+                lease.remaining = Duration.ZERO;
             }
         };
 
