@@ -7,6 +7,7 @@ import io.quorate.embedded.internal.member.Member;
 import io.quorate.embedded.internal.session.ClosableEventLoop;
 import io.quorate.embedded.internal.zab.MemberChange;
 import io.quorate.embedded.internal.zab.MemberList;
+import io.quorate.spi.kit.Blocking;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -155,7 +156,7 @@ final class ChangeRequests {
                 request.prepared == null ? prepare(member, request) : request.prepared;
         try {
             if (prepared.isDone()) {
-                ask(member, request, prepared.join());
+                ask(member, request, Blocking.join(prepared));
             }
         } catch (CompletionException e) {
             fail(request, String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage()));

@@ -7,6 +7,7 @@ import io.quorate.embedded.internal.transport.tcp.TcpNetwork;
 import io.quorate.embedded.internal.zab.MemberChange;
 import io.quorate.embedded.internal.zab.MemberList;
 import io.quorate.embedded.internal.zab.ZabConfig;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -159,7 +160,7 @@ record EnsembleChanges(
     static void await(CompletableFuture<Void> change, Duration timeout, Supplier<String> overdue)
             throws InterruptedException {
         try {
-            change.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            Blocking.get(change, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw new BackendUnavailableException(overdue.get(), e);
         } catch (ExecutionException e) {

@@ -24,6 +24,7 @@ import io.quorate.embedded.internal.zookeeper.ServedEnsemble;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.BackendText;
+import io.quorate.spi.kit.Blocking;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -238,7 +239,7 @@ final class Host implements ServedEnsemble {
      */
     void awaitStarted(Supplier<String> overdue) {
         try {
-            supervisor.started.get(options.startTimeout().toMillis(), TimeUnit.MILLISECONDS);
+            Blocking.get(supervisor.started, options.startTimeout().toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new BackendUnavailableException("interrupted while the " + kind() + " started; it is closed", e);
@@ -347,7 +348,7 @@ final class Host implements ServedEnsemble {
         });
         loop.help();
         try {
-            return result.orTimeout(LOOP_LIMIT.toNanos(), TimeUnit.NANOSECONDS).join();
+            return Blocking.join(result.orTimeout(LOOP_LIMIT.toNanos(), TimeUnit.NANOSECONDS));
         } catch (CompletionException e) {
             if (e.getCause() instanceof RuntimeException cause) {
                 throw cause;

@@ -7,6 +7,7 @@ import io.quorate.embedded.internal.session.Environment;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.spi.kit.Blocking;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
@@ -36,9 +37,8 @@ final class WarmUp {
         try (EmbeddedEnsemble ensemble =
                 EmbeddedEnsemble.of(EnsembleOptions.builder(MEMBERS).build(), (plain, controls) -> silent)) {
             ensemble.start();
-            Session session = ensemble.backend()
-                    .open(SessionOptions.builder("warm-up").build())
-                    .join();
+            Session session = Blocking.join(
+                    ensemble.backend().open(SessionOptions.builder("warm-up").build()));
             write(session, "/before");
             ensemble.stop(ensemble.leader().orElseThrow());
             write(session, "/after");
@@ -50,7 +50,7 @@ final class WarmUp {
     }
 
     private static void write(Session session, String key) {
-        session.commit(Commit.builder().create(Key.of(key), Bytes.EMPTY).build())
-                .join();
+        Blocking.join(
+                session.commit(Commit.builder().create(Key.of(key), Bytes.EMPTY).build()));
     }
 }

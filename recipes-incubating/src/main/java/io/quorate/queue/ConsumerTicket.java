@@ -59,10 +59,11 @@ final class ConsumerTicket {
         held.remove(task);
     }
 
-    /** Reports the loss of the ticket to all its tasks. */
+    /** Reports the loss of the ticket to all its tasks, and returns them to the queue. */
     void lost(LossCause cause) {
         List<HeldTask> all = List.copyOf(held);
         held.clear();
         all.forEach(task -> task.lost(cause));
+        lease.closeAsync();
     }
 }

@@ -390,6 +390,9 @@ final class TaskTaker extends Recipe {
                     isJoining = false;
                     ticket = new ConsumerTicket(lease);
                     attempt.joined = ticket;
+                    if (!lease.isHeld()) {
+                        lease.closeAsync();
+                    }
                     serve();
                 },
                 cause -> {

@@ -8,6 +8,7 @@ import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -277,7 +278,11 @@ final class ShardFailures {
         }
         hasPaused = true;
         pauseEndedNanos = ticker.nanos();
-        failures.values().removeIf(failure -> failure.isDeclined && !failure.isFailing);
+        List<Failure> over = failures.values().stream()
+                .filter(failure -> failure.isDeclined && !failure.isFailing)
+                .toList();
+        over.forEach(failure -> failure.timer.cancel());
+        failures.values().removeAll(over);
         if (!declined().isEmpty()) {
             // No other member has taken these shards.
             pause();

@@ -109,7 +109,7 @@ public interface ShardOwner extends CompetingRecipe {
      */
     SortedMap<Integer, Throwable> failures();
 
-    /** Returns how often this instance has released a shard whose task did not end within the close timeout. */
+    /** Returns how often this instance has lost a shard whose task did not end, by an eviction or with its session. */
     int forcedHandOvers();
 
     /**
@@ -117,8 +117,8 @@ public interface ShardOwner extends CompetingRecipe {
      *
      * <p>Other instances take the shards over one by one, while the rest is still served; but if this instance has a
      * {@linkplain Builder#returnGrace return grace}, the shards wait for its return. After the
-     * {@linkplain Builder#closeTimeout close timeout}, it gives up the remaining shards. The future completes once
-     * others can own all shards; it never fails.
+     * {@linkplain Builder#closeTimeout close timeout}, it asks the tasks of the remaining shards to stop. The future
+     * completes once others can own all shards; it never fails.
      */
     @Override
     CompletableFuture<Void> closeAsync();
@@ -153,8 +153,7 @@ public interface ShardOwner extends CompetingRecipe {
          * Sets the task that serves one shard, on a thread of its own.
          *
          * <p>The thread is interrupted when the shard is to be handed over, or before its lease expires.
-         * {@link Shard#shouldStop()} says the same. The next owner waits for the end of the task, but not longer than
-         * the {@linkplain #closeTimeout close timeout}.
+         * {@link Shard#shouldStop()} says the same. The next owner waits for the end of the task, or of its session.
          */
         public Builder task(LeaseTask<? super Shard> task) {
             this.task = ShardTask.blocking(requireNonNull(task, "task"));
@@ -202,8 +201,8 @@ public interface ShardOwner extends CompetingRecipe {
         }
 
         /**
-         * Sets how long a hand-over waits for the end of a task; 0 to 1 day, 10 seconds by default.
-         * {@link ShardOwner#close()} can take twice this time.
+         * Sets how long closing waits for the next owners, and then for the end of the tasks; 0 to 1 day, 10 seconds by
+         * default. {@link ShardOwner#close()} can take twice this time.
          */
         public Builder closeTimeout(Duration timeout) {
             this.closeTimeout = Bounds.requireBetween("the close timeout", timeout, Duration.ZERO, MAX_TIME);

@@ -3,6 +3,7 @@ package io.quorate.job;
 import io.quorate.BackendUnavailableException;
 import io.quorate.QuorateException;
 import io.quorate.QuorateListener;
+import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.job.DueTimes.Decision;
 import io.quorate.job.DueTimes.Runner;
@@ -15,6 +16,8 @@ import io.quorate.recipe.Timer;
 import io.quorate.recipe.UserCode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -123,7 +126,15 @@ final class JobTerm {
         if (execution != null) {
             execution.stopRetrying();
         }
+        limitLastWrite();
         look();
+    }
+
+    /** Only the user's task may keep the other instances waiting without a limit. */
+    private void limitLastWrite() {
+        if (execution == null && !isOver && term.shouldStop()) {
+            closeTimer.set(Collections.max(List.of(job.settings().closeTimeout(), CLAIM_TIMEOUT)), () -> finish(null));
+        }
     }
 
     /** A lost term does not wait for the backend. The {@link Corrections} record what only this instance knows. */
@@ -286,6 +297,7 @@ final class JobTerm {
                         takeBack(decision);
                     }
                     finishIfLost();
+                    limitLastWrite();
                 }));
     }
 
@@ -303,6 +315,10 @@ final class JobTerm {
         if (failure != null) {
             log.error("Scheduled job '{}' failed in its run of {}", job.name(), run.dueAt(), failure);
         }
+        if (term.shouldStop()) {
+            log.warn(
+                    "Scheduled job '{}' was asked to stop in its run of {}: {}", job.name(), run.dueAt(), whyStopped());
+        }
         if (run.outcome() == Outcome.SUCCEEDED) {
             job.health().succeeded();
             succeeded = term.shouldStop() ? null : run;
@@ -314,6 +330,13 @@ final class JobTerm {
                 .change(
                         term.guard(),
                         record -> Decision.of(job.dueTimes().ended(record, run, requested, runner, now))));
+    }
+
+    private String whyStopped() {
+        return isClosing && term.isHeld()
+                ? "the job was closed, and its closeTimeout is "
+                        + Durations.format(job.settings().closeTimeout())
+                : "this instance stepped down, was evicted, or had an outage too long for its sessionTimeout";
     }
 
     /** Returns the time, or another one if the user's clock fails. A run that has ended must be recorded. */

@@ -74,8 +74,8 @@ public interface ScheduledJob extends CompetingRecipe, JobControl {
      * Takes no further part. Idempotent.
      *
      * <p>A run in progress may finish within the {@linkplain Builder#closeTimeout close timeout}. It is then asked to
-     * stop, and gets at most one more second. No other instance starts a run before the task has ended, or that time
-     * has passed. The future completes once another instance can run the job; it never fails.
+     * stop, and {@link #close()} waits one more second. No other instance starts a run before the task or its session
+     * has ended. The future completes once another instance can run the job; it never fails.
      */
     @Override
     CompletableFuture<Void> closeAsync();
@@ -191,10 +191,11 @@ public interface ScheduledJob extends CompetingRecipe, JobControl {
 
         /**
          * Sets how long a run in progress may continue after the job or its client is closed; not negative, 10 seconds
-         * by default. The task is then asked to stop, and gets one more second before another instance may run the job.
+         * by default. The task is then asked to stop, and {@code close} waits one more second. A closing client then
+         * ends its session.
          *
-         * <p>After the loss of a run, the instance waits as long for its task, but at least a second. It then abandons
-         * the task and takes part again.
+         * <p>After an eviction or the end of its session, the instance waits as long for its task, but at least a
+         * second. It then abandons the task and takes part again.
          */
         public Builder closeTimeout(Duration timeout) {
             if (requireNonNull(timeout, "timeout").isNegative()) {

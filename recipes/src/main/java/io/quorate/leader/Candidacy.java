@@ -168,6 +168,7 @@ final class Candidacy {
         backoff.reset();
         if (!ownership.isHeld()) {
             // Lost before the candidate learned of the term.
+            ownership.closeAsync();
             enter();
             return;
         }

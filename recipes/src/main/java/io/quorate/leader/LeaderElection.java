@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * that the task can finish while no other candidate leads. After a loss that could not be foreseen, it asks at once.
  * The {@link Requeue} policy decides what follows a term.
  *
- * <p>The next term begins only after the task of the last one has ended, or has ignored the request to stop for the
- * {@linkplain Builder#closeTimeout close timeout}. The election then abandons that task and continues with a new token.
- * It is {@link RecipeState#DEGRADED} while an abandoned task still runs. A {@linkplain #closeAsync() closed} election
- * does not abandon its task while it leads.
+ * <p><b>No other candidate leads until the task has ended</b>, even if the term is lost, unless the session ends or an
+ * operator evicts the leader. A task that ignores the request to stop for the {@linkplain Builder#closeTimeout close
+ * timeout} makes the election {@link RecipeState#DEGRADED}. Once its ticket is gone too, the election abandons that
+ * task and competes again.
  *
  * <p><b>Order of calls</b>, for terms k and k+1: {@code onElected(k)}; {@code onStop} of term k, when the task has to
  * stop; {@code onLost} of term k, if it is lost; {@code onElected(k+1)}.
@@ -145,10 +145,9 @@ public interface LeaderElection extends Candidate {
         }
 
         /**
-         * Sets how long the election waits for a task that has to stop; not negative, 10 seconds by default. After
-         * {@link Leadership#stepDown()} or the loss of a term, it then abandons the task and hands over.
-         * {@link LeaderElection#close()} then returns, but the task keeps its term. A closing client waits this long
-         * before it ends the term.
+         * Sets how long the election waits for a task that has to stop; not negative, 10 seconds by default. It then
+         * logs a warning, and {@link LeaderElection#close()} returns, but the task still keeps other candidates
+         * waiting. A closing client waits this long before it ends the term.
          */
         public Builder closeTimeout(Duration timeout) {
             this.closeTimeout = notNegative(timeout, "close timeout");

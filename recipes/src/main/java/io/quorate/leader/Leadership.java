@@ -35,8 +35,7 @@ public interface Leadership extends Lease {
      * if no other candidate waits. Does nothing if the term is over.
      *
      * <p>A latch hands over in the call, and waits for the backend as {@link io.quorate.lease.LockLease#close()} does.
-     * An election asks its task to stop, and hands over when the task has ended, at the latest after the
-     * {@linkplain LeaderElection.Builder#closeTimeout close timeout}.
+     * An election asks its task to stop, and hands over when the task has ended.
      */
     void stepDown();
 

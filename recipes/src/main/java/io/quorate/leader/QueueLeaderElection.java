@@ -7,6 +7,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.AsyncLeaseTask;
+import io.quorate.lease.ForwardingLease;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.LeaseTask;
 import io.quorate.lease.TicketLease;
@@ -34,8 +35,8 @@ import org.slf4j.Logger;
  *
  * <p>The lease and the task may end in either order. The end of the lease asks the task to stop, and the end of the
  * task releases the lease. The next term can begin once both have ended. A task that ignores the request for
- * {@code closeTimeout} is <i>abandoned</i>: it counts as ended, although it still runs. A closed election abandons a
- * task only once its lease has ended, so that the next leader does not work beside it.
+ * {@code closeTimeout} is <i>overdue</i>, and keeps its ticket. Once that ticket is gone, the task is <i>abandoned</i>:
+ * it counts as ended, although it still runs.
  *
  * <p>Only the serial executor changes the state, except that the task's own thread sets {@code Run.hasBegun}.
  */
@@ -63,13 +64,13 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     private final Duration closeTimeout;
     private final boolean finishOnClose;
 
-    /** Whether a job or a shard uses this election. These abandon a task after the close timeout in any case. */
+    /** Whether a job or a shard uses this election. These log the end of their own tasks. */
     private final boolean isPart;
 
     private final Duration firstDelay;
     private final Backoff pauses;
 
-    /** Stops the task before its lease expires, and later abandons it. */
+    /** Stops the task before its lease expires, and later finds it overdue. */
     private final Timer termTimer = newTimer();
 
     private final Timer closeTimer = newTimer();
@@ -80,7 +81,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     /** Completes once the election is closed, and its last term is over. */
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
-    /** The abandoned runs whose tasks have not ended. */
+    /** The overdue runs whose tasks have not ended. */
     private final Queue<Run> hanging = new ConcurrentLinkedQueue<>();
 
     private volatile @Nullable Run current;
@@ -252,11 +253,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
             run.isTermOver = true;
             stop(run);
             endTerm(run.term, cause);
-            if (run.isOverdue && !run.isTaskOver) {
-                abandon(run);
-            } else {
-                finishIfOver(run);
-            }
+            finishIfOver(run);
         }
     }
 
@@ -264,9 +261,8 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         if (failure != null) {
             log.error("The task of {} failed in term {}", this, run.term.token(), failure);
         }
-        if (!hanging.remove(run)) {
-            release(run, failure);
-        }
+        hanging.remove(run);
+        release(run, failure);
     }
 
     /** Called when a task has ignored the request to stop for the close timeout. */
@@ -279,22 +275,22 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
                 "stopping the task of " + this + " in term " + run.term.token(),
                 closeTimeout,
                 "the task ignored the request to stop");
-        boolean keepsTerm = isLeaving && !isPart && !run.isTermOver;
+        hanging.add(run);
         log.warn(
-                "The task of {} did not end within {}; term {} {}",
+                "The task of {} did not end within its closeTimeout of {}; no other instance takes over from term {}"
+                        + " until the task ends, its session ends, or an operator evicts it",
                 this,
                 Durations.format(closeTimeout),
-                run.term.token(),
-                keepsTerm ? "lasts until the task ends or the client closes" : "ends anyway");
-        if (keepsTerm) {
-            keepTerm(run);
-        } else {
-            abandon(run);
-        }
+                run.term.token());
+        ForwardingLease.whenVacated(run.term).thenRunAsync(() -> release(run, run.failure), serialExecutor());
     }
 
     /** Lets {@code close} return while the task keeps its term. A client that closes later waits for it again. */
-    private void keepTerm(Run run) {
+    private void stopWaiting(Run run) {
+        if (run.isTaskOver) {
+            return;
+        }
+        timedOut(run);
         Subscription registration = context().onClose(() -> {
             CompletableFuture<Void> waited = finished.copy();
             Subscription timer = context().schedule(closeTimeout, () -> waited.complete(null));
@@ -305,13 +301,11 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         stopped.complete(false);
     }
 
-    /** Stops waiting for a task that ignores the request to stop. Its guard and token keep it from doing harm. */
-    private void abandon(Run run) {
-        hanging.add(run);
-        release(run, run.failure);
-    }
-
+    /** Releases the term of a task that has ended or is abandoned. */
     private void release(Run run, @Nullable Throwable failure) {
+        if (run.isTaskOver) {
+            return;
+        }
         run.isTaskOver = true;
         run.failure = failure;
         termTimer.cancel();
@@ -388,15 +382,23 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
             stopped.complete(true);
             finished.complete(null);
         } else if (finishOnClose && !closeTimeout.isZero()) {
-            closeTimer.set(closeTimeout, () -> {
-                stop(run);
-                closeTimer.set(
-                        closeTimeout.compareTo(LAST_TIMEOUT) < 0 ? closeTimeout : LAST_TIMEOUT, () -> timedOut(run));
-            });
+            closeTimer.set(closeTimeout, () -> cutShort(run));
         } else {
             stop(run);
+            closeTimer.set(closeTimeout, () -> stopWaiting(run));
         }
         return CompletableFuture.allOf(dequeued, finished.thenCompose(done -> releaseLastTerm()));
+    }
+
+    private void cutShort(Run run) {
+        if (!isPart && !run.isStopping && !run.isTaskOver) {
+            log.warn(
+                    "The task of {} has to stop, because its closeTimeout of {} is over",
+                    this,
+                    Durations.format(closeTimeout));
+        }
+        stop(run);
+        closeTimer.set(closeTimeout.compareTo(LAST_TIMEOUT) < 0 ? closeTimeout : LAST_TIMEOUT, () -> stopWaiting(run));
     }
 
     @Override

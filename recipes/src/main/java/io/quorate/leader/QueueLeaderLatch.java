@@ -103,6 +103,8 @@ final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
     public void ended(long token, LossCause cause) {
         Term term = term();
         if (term != null && term.token() == token) {
+            // A latch has no task to wait for.
+            term.release();
             endTerm(term, cause);
             if (isClosedByUser || isClosed()) {
                 left.complete(null);

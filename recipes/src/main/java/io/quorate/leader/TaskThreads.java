@@ -1,5 +1,6 @@
 package io.quorate.leader;
 
+import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.LeaseTask;
 import io.quorate.recipe.UserCode;
 import java.util.HashSet;
@@ -8,12 +9,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
 
 /**
  * Runs the blocking tasks of one leadership ({@link Term}), and interrupts them when the leader has to stop. The
  * interrupt reaches only the task, and nothing that its thread does later. Safe for use by many threads.
  */
 final class TaskThreads {
+
+    private static final Logger log = EscapingLogger.of(TaskThreads.class);
 
     private final Executor executor;
     private final ReentrantLock lock = new ReentrantLock();
@@ -50,7 +54,10 @@ final class TaskThreads {
         if (failure == null) {
             result.complete(null);
         } else if (wasStopped && !(failure instanceof Error)) {
-            // An interrupted task may end with any exception.
+            // An interrupted task may end with any exception, so that does not count as a failure.
+            if (!UserCode.isStopSignal(failure)) {
+                log.warn("The task of {} failed while it was stopping", term, UserCode.readable(failure));
+            }
             result.cancel(false);
         } else {
             result.completeExceptionally(UserCode.readable(failure));

@@ -157,8 +157,9 @@ public interface Acquirable<L extends LockLease> {
      * <p>To give up, complete this very future by other means, such as {@code cancel} or {@code orTimeout}. A task that
      * has not begun then never does. A stage with a {@code cancel} method of its own, such as that of Reactor's
      * {@code toFuture()}, is cancelled. Cancelling a plain {@link CompletableFuture} would not stop its work, so it
-     * keeps the lease until it completes. The loss of the lease cancels any stage. A closing client stops the task in
-     * the same way, and waits for it as for the task of {@link #run}.
+     * keeps the lease until it completes. The loss of the lease fails the result at once, and stops the task in the
+     * same way; a plain future is cancelled only once the lock is gone. A closing client stops the task too, and waits
+     * for it as for the task of {@link #run}.
      *
      * @param atMost how long to wait for the lease, as for {@link #acquire(Duration)}
      * @return the outcome of the task, or a failure as {@link #run} throws it. After the task, it waits up to a second

@@ -11,6 +11,7 @@ import io.quorate.lease.WaitQueue.Observer;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RunningTasks;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
@@ -47,6 +48,9 @@ final class Acquisition<T> {
     /** How long a thread waits for its own lease before a warning. It may have passed that lease to another thread. */
     private static final Duration OWN_LEASE_WARNING = Duration.ofSeconds(3);
 
+    /** How long a lost lease keeps its ticket before a warning. Its work needs some time to stop. */
+    private static final Duration OPEN_LEASE_WARNING = Duration.ofSeconds(10);
+
     private final RecipeContext context;
     private final TicketSpec spec;
     private final boolean isTry;
@@ -65,7 +69,7 @@ final class Acquisition<T> {
     /** Whether the result is, or is about to be, a grant. */
     private volatile boolean delivered;
 
-    /** The thread that waits for a re-entrant lock; {@code null} for all other attempts. */
+    /** The thread that waits for the result; {@code null} for an asynchronous attempt. */
     private volatile @Nullable Thread caller;
 
     /** Whether a lease that {@link #caller} has acquired is ahead. */
@@ -111,9 +115,7 @@ final class Acquisition<T> {
 
     /** Makes the attempt for the calling thread, which blocks until the result arrives. */
     CompletableFuture<T> beginBlocking() {
-        if (spec.isReentrant()) {
-            caller = Thread.currentThread();
-        }
+        caller = Thread.currentThread();
         return begin();
     }
 
@@ -276,7 +278,7 @@ final class Acquisition<T> {
             @Override
             void hasToWait() {
                 Thread thread = caller;
-                if (thread != null && !isBehindOwnLease) {
+                if (thread != null && spec.isReentrant() && !isBehindOwnLease) {
                     queues.acquiredBy(thread, queue).ifPresent(own -> waitsBehind(own, thread));
                 }
                 queued = true;
@@ -348,7 +350,7 @@ final class Acquisition<T> {
         }
 
         private void warnOfOwnLease(Ownership own, Thread thread) {
-            if (!over && own.isHeld() && !own.hasWarned) {
+            if (!over && own.keepsTicket() && !own.hasWarned) {
                 own.hasWarned = true;
                 log.warn(
                         "Thread {} has waited {} for {}: {}",
@@ -435,8 +437,24 @@ final class Acquisition<T> {
             if (held.compareAndSet(true, false)) {
                 if (cause != LossCause.RELEASED && cause != LossCause.SESSION_CLOSED) {
                     log.warn("Lost {} under token {}: {}", spec.description(), ticket.revision(), cause.description());
+                    onEventLoopIfOpen(() -> warnUnlessVacatedSoon(ticket));
                 }
                 observer.ended(ticket.revision(), cause);
+            }
+        }
+
+        private void warnUnlessVacatedSoon(Ticket ticket) {
+            CompletableFuture<Void> vacated = Ownership.whenVacated(grantedSoFar());
+            if (!vacated.isDone()) {
+                Subscription timer = context.schedule(
+                        OPEN_LEASE_WARNING,
+                        () -> log.warn(
+                                "The lease of {} under token {} is still open {} after its loss, and keeps others waiting;"
+                                        + " end its task or close it, or run 'quorate evict'",
+                                spec.description(),
+                                ticket.revision(),
+                                Durations.format(OPEN_LEASE_WARNING)));
+                vacated.thenRun(timer::close);
             }
         }
 
@@ -486,6 +504,7 @@ final class Acquisition<T> {
                 attempt();
                 return;
             }
+            keepClientOpen(all);
             T grant = toResult.apply(Optional.of(all));
             delivered = true;
             if (!result.complete(grant)) {
@@ -494,6 +513,15 @@ final class Acquisition<T> {
             }
         } catch (Throwable e) {
             releaseAndFail(all, Failures.of(e));
+        }
+    }
+
+    private void keepClientOpen(List<Ownership> all) {
+        Thread thread = caller;
+        if (thread != null) {
+            Subscription open =
+                    RunningTasks.of(context).addLease(all.get(0), thread, () -> all.forEach(Ownership::clientCloses));
+            Ownership.whenVacated(all).thenRun(open::close);
         }
     }
 

@@ -11,6 +11,7 @@ import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RunningTasks;
 import io.quorate.recipe.UserCode;
+import io.quorate.spi.kit.Blocking;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -113,14 +114,20 @@ public final class AsyncRun<T extends @Nullable Object> {
         OwnershipLostException lost = lossOf(lease, null);
         if (lost != null) {
             stop(stage, lease);
-            running.close();
             result.completeExceptionally(lost);
+            ForwardingLease.whenVacated(lease).thenRun(() -> {
+                CallbackExecutor.complete(context.callbackExecutor()::executeNow, () -> stop(stage, lease));
+                running.close();
+            });
         }
     }
 
     private void end(@Nullable T value, @Nullable Throwable failure) {
+        if (failure != null && result.isDone() && !UserCode.isStopSignal(failure)) {
+            log.warn("The task under {} failed while it was stopping", lease, failure);
+        }
         boolean isStopped = closing.isDone() && failure instanceof CancellationException;
-        Throwable lost = isStopped ? closing.join() : lossOf(lease, failure);
+        Throwable lost = isStopped ? Blocking.join(closing) : lossOf(lease, failure);
         boolean isConnected = lease.state() == Lease.State.HELD;
         CompletableFuture<Void> released = release.get().copy();
         running.close();
@@ -143,17 +150,22 @@ public final class AsyncRun<T extends @Nullable Object> {
     }
 
     /**
-     * Cancels a stage if that stops its work, or if its lease has ended. A plain {@link CompletableFuture} would only
-     * appear to have ended, and the next holder would work beside it. Never throws.
+     * Cancels a stage if that stops its work, or if its lease no longer keeps other clients out. A plain
+     * {@link CompletableFuture} would only appear to have ended, and the next holder would work beside it. Never
+     * throws.
      */
     public static void stop(CompletionStage<?> stage, Lease lease) {
         try {
-            if (stage instanceof Future<?> future && !future.isDone() && (!lease.isHeld() || hasOwnCancel(future))) {
+            if (stage instanceof Future<?> future && !future.isDone() && (hasOwnCancel(future) || isVacated(lease))) {
                 future.cancel(true);
             }
         } catch (Throwable e) {
             log.debug("The task under {} cannot be cancelled, and runs to its end", lease, e);
         }
+    }
+
+    private static boolean isVacated(Lease lease) {
+        return !lease.isHeld() && ForwardingLease.whenVacated(lease).isDone();
     }
 
     private static boolean hasOwnCancel(Future<?> future) {

@@ -7,6 +7,7 @@ import io.quorate.ForAuthors;
 import io.quorate.Guard;
 import io.quorate.Subscription;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -27,6 +28,25 @@ public abstract class ForwardingLease implements Lease {
     protected ForwardingLease(String description, Lease delegate) {
         this.description = requireNonNull(description, "description");
         this.delegate = requireNonNull(delegate, "delegate");
+    }
+
+    /**
+     * Returns {@link TicketLease#whenVacated()} of the tickets behind any lease. A lease without a ticket is vacated
+     * when it is lost.
+     */
+    public static CompletableFuture<Void> whenVacated(Lease lease) {
+        if (lease instanceof TicketLease ticket) {
+            return ticket.whenVacated();
+        } else if (lease instanceof ForwardingLease forwarding) {
+            return forwarding.whenDelegatesAreVacated();
+        }
+        CompletableFuture<Void> lost = new CompletableFuture<>();
+        lease.onLost(cause -> lost.complete(null));
+        return lost;
+    }
+
+    CompletableFuture<Void> whenDelegatesAreVacated() {
+        return whenVacated(delegate);
     }
 
     /** Returns the held thing in words. */

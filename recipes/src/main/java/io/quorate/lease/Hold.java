@@ -45,6 +45,7 @@ final class Hold extends ForwardingLease implements TicketLease {
     /** Creates the first hold of a ticket. */
     Hold(Ownership ownership, Mode mode, Consumer<Hold> disown) {
         this(ownership, new Counts(new AtomicInteger(), new AtomicInteger()), mode, disown);
+        ownership.endsWithCall = true;
     }
 
     private Hold(Ownership ownership, Counts counts, Mode mode, Consumer<Hold> disown) {
@@ -136,6 +137,15 @@ final class Hold extends ForwardingLease implements TicketLease {
     @Override
     public Guard exactGuard() {
         return ownership.exactGuard();
+    }
+
+    boolean keepsTicket() {
+        return ownership.keepsTicket();
+    }
+
+    @Override
+    public CompletableFuture<Void> whenVacated() {
+        return ownership.whenVacated();
     }
 
     @Override

@@ -12,6 +12,9 @@ import java.util.function.Consumer;
  * <p>A lost lease never comes back; a new grant is a new lease with a larger token. Any thread may call the methods,
  * and none of them waits.
  *
+ * <p>A loss tells the work to stop. Another client gets the lock only when that work has ended, the session is gone, or
+ * an operator evicts the holder. A leader latch and a task queue hand over at once.
+ *
  * <p>Validity does not depend on a thread, a timer or a connection flag. {@link #isHeld()} compares the clock with a
  * <i>proven</i> deadline, which each confirmed renewal of the session extends: until then, the backend cannot have
  * granted the ownership to another client. A process that was paused for longer finds the lease lost at its first call.
@@ -56,7 +59,8 @@ public interface Lease {
 
     /**
      * Returns a guard for a commit: the commit happens only if no other client has received the ownership by then. This
-     * does not depend on clocks or pauses.
+     * does not depend on clocks or pauses. The guard of a lost lease still holds while that lease keeps other clients
+     * out.
      */
     Guard guard();
 
@@ -104,14 +108,11 @@ public interface Lease {
         CONNECTION_LOST("the connection to the backend was lost"),
         /** The backend ended the session. */
         SESSION_EXPIRED("the session expired"),
-        /** This client closed the session. */
+        /** This client is closing, or has closed the session. */
         SESSION_CLOSED("the session was closed"),
         /** Another client or an operator deleted the entry that stands for the ownership. */
         ENTRY_DELETED("another client or an operator deleted its entry"),
-        /**
-         * The backend refused or ended the watch on the entry. The holder would not have noticed an eviction, so the
-         * client removed the entry.
-         */
+        /** The backend refused or ended the watch on the entry. The holder would not have noticed an eviction. */
         WATCH_FAILED("the backend refused to watch its entry"),
         /** The downgrade of a write lock failed or was cancelled, so the client gave up the lock. */
         DOWNGRADE_FAILED("its downgrade failed or was cancelled"),

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * connection, and the session's proven deadline (before which the backend cannot expire it) lies ahead. Then the ticket
  * exists, and no client can hold a conflicting lease.
  *
- * <p>The session keeps no ticket that it cannot follow. If the backend refuses or ends a watch, the waiters that depend
- * on it fail and release their tickets, and a holder loses its lease. Later waiters try again.
+ * <p>The session grants no ticket that it cannot follow. If the backend refuses or ends a watch, the waiters that
+ * depend on it fail and release their tickets, and a holder loses its lease. Later waiters try again.
  *
  * <p>Confined to the session's event loop.
  */
@@ -174,10 +174,10 @@ final class LocalQueue implements QueueTracker.Listener {
         return tracker.size();
     }
 
-    /** Returns a lease that a thread has acquired here, and that is still held. */
+    /** Returns a lease that a thread has acquired here, and that still keeps its ticket. */
     Optional<Ownership> acquiredBy(Thread thread) {
         return owned.values().stream()
-                .filter(ownership -> thread.equals(ownership.acquirer) && ownership.isHeld())
+                .filter(ownership -> thread.equals(ownership.acquirer) && ownership.keepsTicket())
                 .findFirst();
     }
 

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 public interface LockLease extends Lease, AutoCloseable {
 
     /**
-     * Releases the lock. Idempotent. Does nothing if the lease is lost, and never affects the lease of a later holder.
+     * Releases the lock. Idempotent. Close a lost lease too: it keeps other clients out while its session lives.
+     * Closing never affects the lease of a later holder.
      *
      * <p>The lease has ended when this returns. The future completes once the next waiter can have the lock; it never
      * fails. The client repeats the removal until the backend confirms it or the session ends, which frees the lock as
@@ -24,7 +25,7 @@ public interface LockLease extends Lease, AutoCloseable {
      * free when this returns. Never fails.
      *
      * <p>The wait lasts one second at most. There is none without a connection, on an interrupted thread, on the
-     * client's event loop, or if the lease is lost. The release then continues in the background.
+     * client's event loop, or if the lock is gone already. The release then continues in the background.
      */
     @Override
     void close();

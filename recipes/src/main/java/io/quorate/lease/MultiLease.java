@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * The single lease that the user gets for several locks acquired together, see {@link WaitQueue#togetherWith}. Each
- * part is the lease of one lock; if one is lost, the others are released. All parts have the same session, and
- * therefore the same deadline. Safe for use by many threads.
+ * part is the lease of one lock; if one is lost, the others stay until this lease is closed. All parts have the same
+ * session, and therefore the same deadline. Safe for use by many threads.
  */
 final class MultiLease extends ForwardingLease implements LockLease {
 
@@ -27,8 +27,11 @@ final class MultiLease extends ForwardingLease implements LockLease {
         super(description, parts.get(0));
         this.context = context;
         this.parts = parts;
-        Consumer<LossCause> releaseTheRest = cause -> closeAsync();
-        parts.forEach(part -> part.onLost(releaseTheRest));
+    }
+
+    @Override
+    CompletableFuture<Void> whenDelegatesAreVacated() {
+        return Ownership.whenVacated(parts);
     }
 
     @Override
@@ -49,7 +52,7 @@ final class MultiLease extends ForwardingLease implements LockLease {
 
     @Override
     public void ensureHeld() {
-        // A loss releases the other parts, so only the lost one knows the cause.
+        // The other parts may be released by now, and only the lost one knows the cause.
         parts.stream().filter(part -> part.state() == Lease.State.LOST).forEach(TicketLease::ensureHeld);
         parts.forEach(TicketLease::ensureHeld);
     }
@@ -109,7 +112,7 @@ final class MultiLease extends ForwardingLease implements LockLease {
 
     @Override
     public void close() {
-        if (state() == Lease.State.LOST) {
+        if (state() == Lease.State.LOST && whenDelegatesAreVacated().isDone()) {
             closeAsync();
         } else {
             context.awaitRelease(this::closeAsync);

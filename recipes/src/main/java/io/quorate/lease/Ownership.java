@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -35,9 +36,12 @@ import org.jspecify.annotations.Nullable;
  * it. It is held until the session's <i>proven</i> deadline: the time before which the backend cannot have expired the
  * session.
  *
+ * <p><b>This class has the rule for the end of each hold.</b> The loss of the lease only asks the work to stop. The
+ * ticket keeps all other clients out until the holder closes the lease, its session ends, or an operator deletes it.
+ *
  * <p>Any thread may call the public methods. The thread that first observes the end, such as a deadline that has passed
- * or a deleted entry, sets its cause by one compare-and-set. It then submits the callbacks to the callback executor,
- * and the removal of the ticket to the session's event loop.
+ * or a deleted entry, sets its cause by one compare-and-set. It then submits the callbacks to the callback executor.
+ * The session's event loop removes the ticket.
  */
 final class Ownership implements TicketLease {
 
@@ -59,6 +63,15 @@ final class Ownership implements TicketLease {
     /** Whether the session has lost its connection, and the ticket was not seen since. */
     private volatile boolean isSuspended;
 
+    private final AtomicBoolean keepsTicket = new AtomicBoolean(true);
+
+    /** See {@link #whenVacated()}. */
+    private final CompletableFuture<Void> vacated = new CompletableFuture<>();
+
+    /** Whether a {@link Hold} ties this lease to a call, which closes it when it returns. */
+    volatile boolean endsWithCall;
+
+    /** Completes when the backend has confirmed that the ticket is gone. */
     private final CompletableFuture<Void> removal = new CompletableFuture<>();
 
     /** The watches for revocation requests; touched on the event loop only. */
@@ -88,7 +101,7 @@ final class Ownership implements TicketLease {
      * @param awaitRelease begins a release and waits for it, as {@link io.quorate.recipe.RecipeContext#awaitRelease}
      *     does
      * @param onEnd called once when the ownership ends, also by a release. The thread that ends it calls this after it
-     *     has changed the state and requested the removal of the ticket. It must not wait
+     *     has changed the state. It must not wait
      */
     Ownership(
             String description,
@@ -261,8 +274,7 @@ final class Ownership implements TicketLease {
 
     @Override
     public void close() {
-        // The backend may be unreachable if the lease is lost, and the holder has nothing to hand over.
-        if (state() != Lease.State.LOST) {
+        if (state() != Lease.State.LOST || keepsTicket()) {
             awaitRelease.accept(this::release);
         }
     }
@@ -294,14 +306,49 @@ final class Ownership implements TicketLease {
 
     @Override
     public void lose(LossCause cause) {
-        if (!end.compareAndSet(null, cause)) {
-            return;
+        end(
+                cause,
+                switch (cause) {
+                    case RELEASED, ENTRY_DELETED, SESSION_EXPIRED, SESSION_CLOSED -> true;
+                    case DEADLINE_PASSED, CONNECTION_LOST, WATCH_FAILED, DOWNGRADE_FAILED -> false;
+                });
+    }
+
+    /** Asks the holder of a lease from {@code acquire} to stop. Any other holder may finish its call. */
+    void clientCloses() {
+        if (!endsWithCall) {
+            end(LossCause.SESSION_CLOSED, false);
         }
-        if (cause != LossCause.RELEASED) {
-            loss.complete(cause);
+    }
+
+    private void end(LossCause cause, boolean vacates) {
+        boolean isFirst = end.compareAndSet(null, cause);
+        if (vacates && keepsTicket.getAndSet(false)) {
+            removeTicket();
+            vacated.complete(null);
         }
-        removeTicket();
-        onEnd.accept(cause);
+        if (isFirst) {
+            if (cause != LossCause.RELEASED) {
+                loss.complete(cause);
+            }
+            onEnd.accept(cause);
+        }
+    }
+
+    /** Returns whether the ticket keeps other clients out, as far as this one knows. The lease may be lost. */
+    boolean keepsTicket() {
+        return keepsTicket.get();
+    }
+
+    @Override
+    public CompletableFuture<Void> whenVacated() {
+        return vacated.copy();
+    }
+
+    /** Returns a future that completes when all these leases are vacated. */
+    static CompletableFuture<Void> whenVacated(List<? extends TicketLease> leases) {
+        return CompletableFuture.allOf(
+                leases.stream().map(TicketLease::whenVacated).toArray(CompletableFuture<?>[]::new));
     }
 
     private void removeTicket() {

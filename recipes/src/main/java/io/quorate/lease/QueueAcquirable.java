@@ -155,7 +155,7 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
                         acquisition,
                         context.await(extra, () -> grant, () -> unanswered(acquisition, atMost.plus(extra))));
             }
-        } catch (InterruptedException e) {
+        } catch (Throwable e) {
             if (!grant.cancel(false)) {
                 grant.thenAccept(late -> late.ifPresent(release));
             }

@@ -62,7 +62,7 @@ final class SessionQueues {
         return local == null ? 0 : local.size();
     }
 
-    /** Returns a lease that a thread has acquired in a queue, and that is still held. */
+    /** Returns a lease that a thread has acquired in a queue, and that still keeps its ticket. */
     Optional<Ownership> acquiredBy(Thread thread, Key queue) {
         return Optional.ofNullable(locals.get(queue)).flatMap(local -> local.acquiredBy(thread));
     }

@@ -63,7 +63,7 @@ final class ThreadHolds {
     void refuseEndlessWait(TicketSpec spec) {
         for (Key queue : spec.queues()) {
             Hold outer = innermost(holds, queue);
-            if (outer != null && outer.isHeld()) {
+            if (outer != null && outer.keepsTicket()) {
                 refuseUpgrade(spec, outer);
                 if (outer.isTicketExclusive()) {
                     throw new IllegalStateException(printable("this thread holds " + outer.description()

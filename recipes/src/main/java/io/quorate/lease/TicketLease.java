@@ -20,8 +20,15 @@ public sealed interface TicketLease extends LockLease permits Ownership, Hold {
     Optional<LossCause> lossCause();
 
     /**
-     * Ends the lease and removes its ticket, unless the lease has ended already. Call it if the recipe learns of a loss
-     * first, for example from a guard that has failed.
+     * Returns a future that completes when the lease no longer keeps other clients out: the holder has closed it, or
+     * the client has learned that the ticket is gone. It completes on any thread, where code must not block, and never
+     * fails.
+     */
+    CompletableFuture<Void> whenVacated();
+
+    /**
+     * Ends the lease. Call it if the recipe learns of a loss first, for example from a guard that has failed. The
+     * ticket stays until the lease is closed, unless the cause says that the ticket or its session is gone.
      */
     void lose(LossCause cause);
 

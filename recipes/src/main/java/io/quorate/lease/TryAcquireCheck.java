@@ -9,6 +9,7 @@ import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.TicketName;
+import io.quorate.spi.kit.Blocking;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -60,8 +61,7 @@ final class TryAcquireCheck {
                     .thenCompose(this::isFree));
         }
         return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all ->
-                        checks.stream().allMatch(CompletableFuture::join) ? Optional.of(sharing) : Optional.empty());
+                .thenApply(all -> checks.stream().allMatch(Blocking::join) ? Optional.of(sharing) : Optional.empty());
     }
 
     private List<QueueEntry> ahead(Listing listing) {

@@ -15,6 +15,7 @@ import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -56,7 +57,7 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
         } catch (InterruptedException e) {
             // An interrupt before the downgrade begins means that the caller gives up the lock.
             if (!downgraded.get()) {
-                ticket.lose(LossCause.DOWNGRADE_FAILED);
+                giveUp();
             }
             throw e;
         }
@@ -79,12 +80,18 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
         reader.whenComplete((lease, failure) -> {
             // The caller may cancel or complete the future, and then has no lease with which to release the ticket.
             if (!ticket.equals(lease)) {
-                ticket.lose(LossCause.DOWNGRADE_FAILED);
+                giveUp();
             }
         });
         ticket.share(TicketNote.ownedBy(context.sessionOptions().ownerName()))
                 .whenComplete((shared, failure) -> CallbackExecutor.complete(completion, () -> endDowngrade(failure)));
         return reader;
+    }
+
+    /** The caller has finished writing, and gets no read lease that it could close. */
+    private void giveUp() {
+        ticket.lose(LossCause.DOWNGRADE_FAILED);
+        ticket.closeAsync();
     }
 
     private void endDowngrade(@Nullable Throwable failure) {
@@ -97,7 +104,7 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
         if (failure == null) {
             reader.complete(ticket);
         } else {
-            ticket.lose(LossCause.DOWNGRADE_FAILED);
+            giveUp();
             reader.completeExceptionally(Failures.of(failure));
         }
     }
@@ -164,7 +171,7 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
     }
 
     private boolean hasBecomeReader() {
-        return reader.isDone() && !reader.isCompletedExceptionally() && ticket.equals(reader.join());
+        return reader.isDone() && !reader.isCompletedExceptionally() && ticket.equals(Blocking.join(reader));
     }
 
     private boolean isLostInDowngrade() {

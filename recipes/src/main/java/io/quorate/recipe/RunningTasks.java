@@ -1,5 +1,7 @@
 package io.quorate.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.ForAuthors;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
@@ -8,16 +10,22 @@ import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * The user's tasks that run under a lock of one client. A closing client asks them to stop, and keeps its session until
  * they have ended, at most for the operation timeout. Safe for use by many threads.
+ *
+ * <p>The work under a lease that a thread has acquired has ended when that lease is closed. The client asks these
+ * holders to stop last, because the tasks may need their leases. It waits neither for the thread that closes it nor for
+ * a thread that has ended: such a lease is meant to last as long as the client.
  *
  * <p>This happens in the {@linkplain RecipeContext#onCloseLast second phase} of closing, because a job may use locks
  * while it finishes in the first phase.
@@ -30,8 +38,12 @@ public final class RunningTasks {
     private final RecipeContext context;
     private final ReentrantLock lock = new ReentrantLock();
     private final Set<Task> tasks = new LinkedHashSet<>();
+    private final Set<Task> leases = new LinkedHashSet<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private boolean isClosing;
+
+    /** Whether the client is closing, and all tasks have ended. */
+    private boolean awaitsLeases;
 
     private RunningTasks(RecipeContext context) {
         this.context = context;
@@ -57,19 +69,38 @@ public final class RunningTasks {
      */
     public Subscription add(Object lease, @Nullable Thread thread, Runnable stop) {
         Task task = new Task(lease, thread, stop);
-        if (!locked(() -> (!isClosing || (thread != null && hasTaskOn(thread))) && tasks.add(task))) {
+        if (!locked(() -> (!isClosing || (thread != null && isOn(thread, tasks))) && tasks.add(task))) {
             throw new SessionClosedException("this client is closed; open another");
         }
         return task;
     }
 
-    /** Returns whether the calling thread runs a task. It must then not wait for the client to close. */
-    public boolean isCurrent() {
-        return locked(() -> hasTaskOn(Thread.currentThread()));
+    /**
+     * Adds a lease that a thread is about to receive. Otherwise like {@link #add}.
+     *
+     * @throws SessionClosedException if the client is closing and has no task left, unless the thread has another lease
+     */
+    public Subscription addLease(Object lease, Thread thread, Runnable stop) {
+        Task holder = new Task(lease, thread, stop);
+        if (!locked(() -> (!awaitsLeases || isOn(thread, leases)) && leases.add(holder))) {
+            throw new SessionClosedException("this client is closed; open another");
+        }
+        return holder;
     }
 
-    private boolean hasTaskOn(Thread thread) {
-        return tasks.stream().anyMatch(task -> thread.equals(task.thread));
+    /** Does not wait for the leases of the calling thread, which closes the client. */
+    public void forgetOwnLeases() {
+        locked(() -> leases.removeIf(holder -> Thread.currentThread().equals(holder.thread)));
+        continueClosing();
+    }
+
+    /** Returns whether the calling thread runs a task. It must then not wait for the client to close. */
+    public boolean isCurrent() {
+        return locked(() -> isOn(Thread.currentThread(), tasks));
+    }
+
+    private static boolean isOn(@Nullable Thread thread, Set<Task> work) {
+        return work.stream().anyMatch(task -> Objects.equals(thread, task.thread));
     }
 
     private CompletableFuture<Void> stopAll() {
@@ -77,20 +108,40 @@ public final class RunningTasks {
             isClosing = true;
             return List.copyOf(tasks);
         });
-        if (running.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+        continueClosing();
+        if (!stopped.isDone()) {
+            Duration timeout = context.operationTimeout();
+            Subscription timer = context.schedule(timeout, () -> abandonAll(timeout));
+            stopped.thenRun(timer::close);
+            running.forEach(task -> task.stop.run());
         }
-        Duration timeout = context.operationTimeout();
-        Subscription timer = context.schedule(timeout, () -> abandonAll(timeout));
-        stopped.thenRun(timer::close);
-        running.forEach(task -> task.stop.run());
         return stopped;
     }
 
+    private void continueClosing() {
+        locked(this::holdersToStop).forEach(holder -> holder.stop.run());
+        if (locked(() -> awaitsLeases && leases.isEmpty())) {
+            stopped.complete(null);
+        }
+    }
+
+    private List<Task> holdersToStop() {
+        if (!isClosing || !tasks.isEmpty() || awaitsLeases) {
+            return List.of();
+        }
+        awaitsLeases = true;
+        leases.removeIf(holder -> !requireNonNull(holder.thread).isAlive());
+        return List.copyOf(leases);
+    }
+
     private void abandonAll(Duration timeout) {
-        for (Task task : locked(() -> List.copyOf(tasks))) {
+        List<Task> late = locked(() -> Stream.concat(
+                        tasks.stream(), leases.stream().filter(holder -> !isOn(holder.thread, tasks)))
+                .toList());
+        for (Task task : late) {
             log.warn(
-                    "The task under {} did not end within {}; the closing client releases the lease anyway",
+                    "The work under {} did not end within the operationTimeout of {}; the closing client releases the"
+                            + " lease anyway",
                     task.lease,
                     Durations.format(timeout));
         }
@@ -120,8 +171,8 @@ public final class RunningTasks {
 
         @Override
         public void close() {
-            if (locked(() -> tasks.remove(this) && isClosing && tasks.isEmpty())) {
-                stopped.complete(null);
+            if (locked(() -> (tasks.remove(this) || leases.remove(this)) && isClosing)) {
+                continueClosing();
             }
         }
     }

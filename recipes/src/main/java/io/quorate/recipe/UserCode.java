@@ -3,10 +3,15 @@ package io.quorate.recipe;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.ForAuthors;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +41,16 @@ public final class UserCode {
             replacement.setStackTrace(failure.getStackTrace());
             return replacement;
         }
+    }
+
+    /** Returns whether a failure or one of its first causes is an interrupt or a cancellation. */
+    public static boolean isStopSignal(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(10) // Causes may form a cycle.
+                .anyMatch(cause -> cause instanceof InterruptedException
+                        || cause instanceof CancellationException
+                        || cause instanceof ClosedByInterruptException
+                        || cause.getClass() == InterruptedIOException.class);
     }
 
     /** Calls user code on this thread, and returns its outcome with a readable failure. Never throws. */

@@ -67,8 +67,13 @@ public @interface ClusterScheduled {
     /** Returns the pause before the first retry; positive. It doubles with each further one. */
     String retryDelay() default "1s";
 
-    /** Returns how long a run may continue at shutdown before its thread is interrupted; not negative. */
-    String closeTimeout() default "10s";
+    /**
+     * Returns how long a run may continue at shutdown before its thread is interrupted; not negative. The time begins
+     * when the web requests have drained. The default is the time that Spring Boot gives a {@code @Scheduled} method:
+     * {@code spring.lifecycle.timeout-per-shutdown-phase}, or the scheduler's {@code await-termination-period} if that
+     * is longer.
+     */
+    String closeTimeout() default "";
 
     /**
      * Returns the name of a {@link java.time.InstantSource} bean, such as a clock. The default is the client's clock.

@@ -14,15 +14,15 @@ import java.lang.annotation.Target;
  * event listener gets it from {@link CurrentLease}. Transactions are fenced as under {@link Locked}.
  *
  * <p>The starter lets this instance compete for the leadership. If the leadership is about to end, the thread that runs
- * the method is interrupted. At shutdown, a running method first gets {@code quorate.leader-only-grace} to finish, 5
- * seconds by default. Another instance leads once the method has ended. If it ignores the interrupt, the shutdown
- * continues after 5 seconds, and another instance leads when the client is closed.
+ * the method is interrupted. At shutdown, a running method first gets {@code quorate.leader-only-grace} to finish, by
+ * default as long as a {@code @Scheduled} method. Another instance leads once the method has ended. If it ignores the
+ * interrupt, the shutdown continues after 5 seconds, and another instance leads when the client is closed.
  *
  * <p>The method may suspend, or return a future or a {@code Mono} of {@code Void}. A cancellation then takes the place
  * of the interrupt, and the caller gets {@link io.quorate.OwnershipLostException}.
  *
- * <p>If a method ignores the interrupt for 5 seconds, this instance competes again, and may run further calls beside
- * it.
+ * <p>If a method ignores the interrupt for 5 seconds and its session has ended or an operator has evicted it, this
+ * instance competes again, and may run further calls beside it.
  *
  * <p>If every method of a leadership has thrown three times in a row, this instance lets the next one lead. It also
  * steps down if the application publishes {@code LivenessState.BROKEN}, and does not lead until {@code CORRECT}.

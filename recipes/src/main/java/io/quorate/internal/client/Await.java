@@ -3,6 +3,7 @@ package io.quorate.internal.client;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.recipe.RecipeContext;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -61,7 +62,10 @@ final class Await {
             return;
         }
         try {
-            released.get(left(RecipeContext.RELEASE_TIMEOUT, sessions, begun).toNanos(), TimeUnit.NANOSECONDS);
+            Blocking.get(
+                    released,
+                    left(RecipeContext.RELEASE_TIMEOUT, sessions, begun).toNanos(),
+                    TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -93,7 +97,7 @@ final class Await {
     static <T> T within(Duration limit, CompletableFuture<T> future, Supplier<? extends RuntimeException> onTimeout)
             throws InterruptedException {
         try {
-            return future.get(countable(limit).toNanos(), TimeUnit.NANOSECONDS);
+            return Blocking.get(future, countable(limit).toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             if (future.cancel(false)) {
                 throw onTimeout.get();
@@ -107,15 +111,21 @@ final class Await {
             }
             // The result came first. Return it, and leave the interrupt for the caller.
             Thread.currentThread().interrupt();
-            return future.join();
+            return Blocking.join(future);
         } catch (ExecutionException e) {
             throw unwrapped(e.getCause());
+        } catch (Error e) {
+            // For example, the caller's pool could not start a spare thread.
+            if (future.cancel(false)) {
+                throw e;
+            }
+            return result(future);
         }
     }
 
     private static <T> T result(CompletableFuture<T> done) {
         try {
-            return done.join();
+            return Blocking.join(done);
         } catch (CompletionException e) {
             throw unwrapped(e.getCause());
         }

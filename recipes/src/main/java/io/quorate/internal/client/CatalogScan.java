@@ -5,6 +5,7 @@ import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
+import io.quorate.spi.kit.Blocking;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -71,7 +72,7 @@ final class CatalogScan<K> {
         return CompletableFuture.allOf(listings.toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> {
                     for (int i = 0; i < branches.size(); i++) {
-                        add(branches.get(i), listings.get(i).join().keys());
+                        add(branches.get(i), Blocking.join(listings.get(i)).keys());
                     }
                     return run(catalog);
                 });

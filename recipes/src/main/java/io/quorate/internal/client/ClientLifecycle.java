@@ -14,6 +14,7 @@ import io.quorate.spi.Backend;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -108,7 +109,7 @@ public final class ClientLifecycle {
         } catch (Throwable e) {
             if (ownBackend != null && e instanceof QuorateException) {
                 // An event loop may be closing the backend already. A caller that retries needs its port and directory.
-                closeAsync().join();
+                Blocking.join(closeAsync());
             }
             closeOwnBackend();
             throw e;
@@ -138,6 +139,7 @@ public final class ClientLifecycle {
 
     /** Stops the recipes, then closes the session, and then ends the threads. Idempotent. The future never fails. */
     public CompletableFuture<Void> closeAsync() {
+        RunningTasks.of(context).forgetOwnLeases();
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Void> earlier = closing.compareAndExchange(null, done);
         if (earlier != null) {
@@ -165,7 +167,7 @@ public final class ClientLifecycle {
             return;
         }
         sessions.letTimePass(done, Await.FOREVER);
-        done.join();
+        Blocking.join(done);
         sessions.join();
         threads.awaitEnd(context.operationTimeout().minusNanos(sessions.ticker().nanos() - begun));
         closeOwnBackend();

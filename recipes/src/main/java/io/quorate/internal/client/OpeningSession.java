@@ -1,6 +1,7 @@
 package io.quorate.internal.client;
 
 import io.quorate.spi.Session;
+import io.quorate.spi.kit.Blocking;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -56,7 +57,7 @@ final class OpeningSession {
     /** Returns the session, or {@code null} if it is not there or could not be opened. */
     @Nullable
     Session ifThere() {
-        return outcome.isDone() && !outcome.isCompletedExceptionally() ? outcome.join() : null;
+        return outcome.isDone() && !outcome.isCompletedExceptionally() ? Blocking.join(outcome) : null;
     }
 
     /** Returns whether the session can be used, or may turn out to be usable. */

@@ -11,6 +11,7 @@ import io.quorate.spi.Place;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SurveySupport;
+import io.quorate.spi.kit.Blocking;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -136,7 +137,7 @@ public final class PlaceSurvey {
         return CompletableFuture.allOf(listings.toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> {
                     for (int i = 0; i < level.size(); i++) {
-                        listed.put(level.get(i), listings.get(i).join());
+                        listed.put(level.get(i), Blocking.join(listings.get(i)));
                     }
                     return list(
                             level.stream()

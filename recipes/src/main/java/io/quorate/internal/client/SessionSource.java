@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -156,7 +157,9 @@ final class SessionSource {
             return own.runUntil(operation, atMost);
         }
         Session session = latestSession();
-        return session == null ? operation.get() : session.eventLoop().runUntil(operation, atMost);
+        // An event loop may park its caller, and a fork-join pool would start no spare thread for that.
+        Duration helping = ForkJoinTask.inForkJoinPool() ? Duration.ZERO : atMost;
+        return session == null ? operation.get() : session.eventLoop().runUntil(operation, helping);
     }
 
     /**

@@ -481,7 +481,7 @@ final class ExchangeSession implements Session {
             return;
         }
         try {
-            closed.get(closeTimeout.toMillis(), TimeUnit.MILLISECONDS);
+            Blocking.get(closed, closeTimeout.toMillis(), TimeUnit.MILLISECONDS);
             eventLoop.join(closeTimeout);
             io.join(closeTimeout);
         } catch (TimeoutException | ExecutionException e) {

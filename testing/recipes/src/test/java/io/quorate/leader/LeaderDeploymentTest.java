@@ -59,19 +59,21 @@ final class LeaderDeploymentTest extends RecipeContract {
     }
 
     @Test
-    void taskThatHangsAfterAStepDownLosesItsTerm() {
+    void taskThatHangsAfterAStepDownKeepsItsTerm() {
         HangingTask task = new HangingTask();
         LeaderElection hanging = leader(open("a"), task);
         LeaderLatch next = waiter(open("b"));
 
         task.terms.get(0).stepDown();
 
-        pass(9);
+        pass(600);
         assertThat(next.hasLeadership()).isFalse();
-        pass(2);
-        assertThat(next.hasLeadership()).isTrue();
-        assertThat(task.terms.get(0).isHeld()).isFalse();
         assertThat(hanging.state()).isEqualTo(RecipeState.DEGRADED);
+
+        task.end.complete(null);
+        pass(1);
+        assertThat(next.hasLeadership()).isTrue();
+        assertThat(hanging.state()).isEqualTo(RecipeState.ACTIVE);
     }
 
     @Test
@@ -101,7 +103,7 @@ final class LeaderDeploymentTest extends RecipeContract {
 
     /** The election stops its task before the term ends. If the connection returns in that time, the term survives. */
     @Test
-    void taskThatHangsAfterAShortOutageLosesItsTerm() {
+    void taskThatHangsAfterAShortOutageKeepsItsTerm() {
         HangingTask task = new HangingTask();
         Quorate client = open("a", Duration.ofSeconds(30));
         leader(client, task);
@@ -112,9 +114,11 @@ final class LeaderDeploymentTest extends RecipeContract {
         model.cut(session);
         eventually(term::shouldStop, "the task has to stop");
         model.restore(session);
-        pass(5);
+        pass(600);
         assertThat(term.isHeld()).isTrue();
-        pass(6);
+
+        task.end.complete(null);
+        pass(1);
 
         assertThat(next.hasLeadership()).isTrue();
     }

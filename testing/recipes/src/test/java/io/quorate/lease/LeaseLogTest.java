@@ -3,16 +3,26 @@ package io.quorate.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.internal.client.TestContext;
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
+import io.quorate.leader.LeaderElection;
 import io.quorate.recipe.ModelClients;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RunningTasks;
 import io.quorate.spi.Session;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the warnings that tell an operator about a lost or forgotten lease. */
 final class LeaseLogTest extends ModelClients {
@@ -62,5 +72,91 @@ final class LeaseLogTest extends ModelClients {
         assertThat(log.toString(StandardCharsets.UTF_8))
                 .containsOnlyOnce("has waited 3 s for lock 'own': this thread has acquired it before")
                 .doesNotContain("'foreign'", "'passed-on'");
+    }
+
+    @Test
+    void lostLeaseThatStaysOpenIsLoggedOnce() throws InterruptedException {
+        Quorate client = open("a");
+        TicketLease open = (TicketLease) client.lock("open").acquire();
+        TicketLease closed = (TicketLease) client.lock("closed").acquire();
+
+        open.lose(Lease.LossCause.DEADLINE_PASSED);
+        closed.lose(Lease.LossCause.DEADLINE_PASSED);
+        time().advance(Duration.ofSeconds(5));
+        closed.close();
+        time().advance(MINUTE);
+
+        assertThat(linesWith("is still open")).singleElement().asString().contains("lock 'open'", "quorate evict");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void jobThatIsCutShortIsLoggedOnceWithTheSetting(boolean obeys) {
+        Quorate client = open("a");
+        ScheduledJob.builder("report", Schedule.every(MINUTE))
+                .asyncTask(run -> {
+                    CompletableFuture<Void> end = new CompletableFuture<>();
+                    if (obeys) {
+                        run.onStop(() -> end.cancel(false));
+                    }
+                    return end;
+                })
+                .build(client)
+                .start();
+        time().advance(MINUTE.plusSeconds(1));
+
+        await(client.closeAsync());
+
+        assertThat(linesWith("'report'")).singleElement().asString().contains("WARN", "closeTimeout");
+    }
+
+    @Test
+    void closingClientGivesUpOnAnotherThreadsLease() {
+        Quorate client = open("a");
+        CompletableFuture<Void> work = new CompletableFuture<>();
+        Thread holder = new Thread(work::join);
+        holder.start();
+        RunningTasks.of(client.context()).addLease("lock 'slow'", holder, () -> {});
+        RunningTasks.of(client.context()).addLease("lock 'own'", Thread.currentThread(), () -> {});
+        RunningTasks.of(client.context()).addLease("lock 'orphan'", new Thread(() -> {}), () -> {});
+
+        CompletableFuture<Void> closed = client.closeAsync().whenComplete((done, never) -> work.complete(null));
+        time().advance(Duration.ofSeconds(9));
+        assertThat(closed).isNotDone();
+        await(closed);
+
+        assertThat(linesWith("lock '")).singleElement().asString().contains("'slow'", "operationTimeout");
+    }
+
+    @Test
+    void failureOfAStoppingTaskIsLoggedUnlessItIsTheInterrupt() {
+        RecipeContext client = TestContext.on(
+                fixture().backend(),
+                fixture().options("a"),
+                time().newEventLoop("callbacks"),
+                time().newEventLoop("tasks"));
+        for (Exception failure :
+                List.of(new SQLException("rollback failed"), new IllegalStateException(new InterruptedException()))) {
+            LeaderElection.builder("billing")
+                    .task(term -> {
+                        term.stepDown();
+                        throw failure;
+                    })
+                    .requeue(LeaderElection.Requeue.NEVER)
+                    .build(client)
+                    .start();
+        }
+        time().advance(MINUTE);
+        await(TestContext.close(client));
+
+        assertThat(linesWith("failed while it was stopping")).hasSize(1);
+        assertThat(linesWith("Exception")).singleElement().asString().contains("rollback failed");
+    }
+
+    private List<String> linesWith(String text) {
+        return log.toString(StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> line.contains(text))
+                .toList();
     }
 }

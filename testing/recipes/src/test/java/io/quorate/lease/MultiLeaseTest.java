@@ -43,7 +43,8 @@ final class MultiLeaseTest {
     void lossKeepsItsCauseAfterTheOtherLocksAreReleased() {
         second.lose(Lease.LossCause.ENTRY_DELETED);
 
-        callbacks.remove(0).run();
+        assertThat(session.dequeued).hasSize(1);
+        lease.closeAsync();
 
         assertThat(session.dequeued).hasSize(2);
         assertThatThrownBy(lease::ensureHeld).hasMessageContaining("deleted its entry");

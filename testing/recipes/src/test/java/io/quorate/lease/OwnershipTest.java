@@ -102,6 +102,8 @@ final class OwnershipTest {
         session.proven = true;
 
         assertThat(ownership.isHeld()).isFalse();
+        assertThat(session.dequeued).isEmpty();
+        ownership.close();
         assertThat(session.dequeued)
                 .containsExactly(ScriptedSession.place(QUEUE, 0).key());
     }

@@ -44,8 +44,10 @@ final class RefusalTest extends ModelClients {
         List<LossCause> losses = new ArrayList<>();
         refuseAtOnce("watch(ENTRY)");
 
-        lock.acquire().onLost(losses::add);
+        LockLease lease = lock.acquire();
+        lease.onLost(losses::add);
         settle();
+        lease.close();
 
         assertThat(losses).containsExactly(LossCause.WATCH_FAILED);
         List.of(lock.acquireAsync(), lock.acquireAsync()).forEach(this::assertRefused);

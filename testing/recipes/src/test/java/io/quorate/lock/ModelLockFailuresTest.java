@@ -58,6 +58,7 @@ final class ModelLockFailuresTest {
         fixture.eventually(() -> session.state() == SessionState.SUSPENDED, "the connection is lost");
         fixture.restore(session);
         fixture.eventually(() -> session.state() == SessionState.CONNECTED, "the connection is back");
+        lease.closeAsync();
         failure = null;
 
         assertThat(acquire(b, SuspensionPolicy.FAIL_FAST).token()).isGreaterThan(lease.token());

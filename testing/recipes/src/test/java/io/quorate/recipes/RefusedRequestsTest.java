@@ -68,9 +68,10 @@ final class RefusedRequestsTest extends RecipeContract {
         Limited limited = new Limited(Kind.ENDED_WATCHES);
         limited.reach(0);
         List<LossCause> losses = new ArrayList<>();
-        await(limited.client.lock(NAME).acquireAsync()).onLost(losses::add);
-
+        LockLease lease = await(limited.client.lock(NAME).acquireAsync());
+        lease.onLost(losses::add);
         passSeconds(1);
+        lease.close();
 
         assertThat(losses).containsExactly(LossCause.WATCH_FAILED);
         assertThatThrownBy(() -> await(limited.client.lock(NAME).acquireAsync()))

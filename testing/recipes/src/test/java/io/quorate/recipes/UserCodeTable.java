@@ -121,7 +121,10 @@ final class UserCodeTable {
         user.pass(1);
         assertThat(own.lastFailure().isPresent()).as("reports a failure").isEqualTo(user.fault.fails());
         if (user.fault == Misbehaviour.STAGE_HANGS) {
-            own.leadership().orElseThrow().stepDown();
+            // A task that hangs keeps its term until an operator evicts it.
+            own.viewAsync()
+                    .thenCompose(
+                            view -> user.other.admin().evictAsync(view.holders().get(0)));
         }
         LeaderElection next =
                 LeaderElection.builder(NAME).asyncTask(FaultyUser::untilStopped).build(user.other);

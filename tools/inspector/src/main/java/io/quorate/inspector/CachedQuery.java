@@ -1,6 +1,7 @@
 package io.quorate.inspector;
 
 import io.quorate.TimeoutExceededException;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +79,7 @@ final class CachedQuery<T> {
             return;
         }
         try {
-            known = answer.get(FIRST_ANSWER_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            known = Blocking.get(answer, FIRST_ANSWER_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new TimeoutExceededException("reading", FIRST_ANSWER_TIMEOUT, "the backend did not answer");
         } catch (ExecutionException e) {

@@ -4,6 +4,7 @@ import io.quorate.embedded.internal.member.HeapBudget;
 import io.quorate.embedded.internal.member.Lifecycle;
 import io.quorate.embedded.internal.member.Member;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -247,7 +248,7 @@ public final class FrontEnd {
         // A closing session gives up on the members after the connection timeout. The margin lets that happen first.
         long limit = connectionTimeout.toMillis() + 1000;
         try {
-            end.get(limit, TimeUnit.MILLISECONDS);
+            Blocking.get(end, limit, TimeUnit.MILLISECONDS);
             for (ClosableEventLoop eventLoop : ending) {
                 eventLoop.join(limit);
             }

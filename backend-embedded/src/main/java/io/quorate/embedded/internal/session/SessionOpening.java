@@ -9,6 +9,7 @@ import io.quorate.embedded.internal.tree.txn.Txn;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.kit.BackendText;
+import io.quorate.spi.kit.Blocking;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +88,7 @@ final class SessionOpening {
             asked = backend.servingMember();
             if (asked != null) {
                 request(asked);
-            } else if (startFailure.isDone() && startFailure.join() == null) {
+            } else if (startFailure.isDone() && Blocking.join(startFailure) == null) {
                 // Report a halted member only after a successful start. A failed start has a better exception.
                 frontEnd.haltedMember().map(SessionOpening::halted).ifPresent(this::fail);
             }

@@ -2,6 +2,7 @@ package io.quorate.embedded.sim.recipes;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.leader.Candidate;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>N9: at any real time, at most one candidate leads, or works in a task under a proven term. A leader has its entry,
  * unless the operator has removed it, and got the leadership in its turn. Terms increase, and each listener receives
- * complete terms one after another. A task that ignores its stop signal loses its term after the close timeout. A
+ * complete terms one after another. A task that ignores its stop signal keeps its ticket as long as its session. A
  * closed candidate leaves the queue.
  */
 final class LeaderWorkload implements Workload {
@@ -77,7 +78,7 @@ final class LeaderWorkload implements Workload {
                 made.start();
             } else {
                 int timeoutMillis = client.release() % 2 == 0 && client.random().chance(0.5) ? 300 : 50;
-                Task working = new Task(client, timeoutMillis);
+                Task working = new Task(client);
                 LeaderElection made = LeaderElection.builder(NAME)
                         .asyncTask(working::lead)
                         .suspensionPolicy(policy)
@@ -120,13 +121,12 @@ final class LeaderWorkload implements Workload {
     /** A task that works for some time, and usually stops on request. */
     private final class Task {
         private final RecipeClient client;
-        private final int timeoutMillis;
+
         private @Nullable LeaderElection owner;
         private @Nullable Leadership working;
 
-        Task(RecipeClient client, int timeoutMillis) {
+        Task(RecipeClient client) {
             this.client = client;
-            this.timeoutMillis = timeoutMillis;
         }
 
         CompletableFuture<?> lead(Leadership leadership) {
@@ -140,8 +140,11 @@ final class LeaderWorkload implements Workload {
             client.trace(() -> "works under term " + leadership.term());
             working = leadership;
             CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
-            // A step takes 25 ms on average, so the steps take more than twice the close timeout, plus 250 ms.
-            leadership.onStop(() -> expectEnd(leadership, timeoutMillis / 10 + 10));
+            Entry ticket = engine.committed(leadership.guard().key());
+            if (ticket != null) {
+                leadership.onStop(() ->
+                        expectTicket(leadership, requireNonNull(ticket.owner()).value()));
+            }
             if (client.random().chance(0.2)) {
                 client.later(50, leadership::stepDown);
                 client.later(1_500, () -> end(leadership, end));
@@ -152,21 +155,15 @@ final class LeaderWorkload implements Workload {
             return end;
         }
 
-        /**
-         * Checks that a term ends after its stop signal. Counts short steps of the client, so that its pauses do not
-         * count.
-         */
-        private void expectEnd(Leadership leadership, int steps) {
-            if (working != leadership) {
+        /** Checks repeatedly that a stopping task has its ticket, unless the session or the operator has removed it. */
+        private void expectTicket(Leadership leadership, long session) {
+            if (working != leadership || client.isClosing() || !engine.isOpen(session)) {
                 return;
             }
-            if (steps > 0) {
-                client.later(50, () -> expectEnd(leadership, steps - 1));
-            } else if (leadership.isHeld() && requireNonNull(owner).state() != RecipeState.CLOSED) {
-                // A closed election leads until its task ends.
-                engine.violated(
-                        "StoppedTaskHandsOver", client.name() + " keeps " + leadership + " beyond the close timeout");
+            if (!truth.isThere(leadership.token()) && !truth.isTakenAway(leadership.token())) {
+                engine.violated("WorkKeepsTicket", client.name() + " still works under " + leadership);
             }
+            client.later(50, () -> expectTicket(leadership, session));
         }
 
         private void end(Leadership leadership, CompletableFuture<@Nullable Void> end) {

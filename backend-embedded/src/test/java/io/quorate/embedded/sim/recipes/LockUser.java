@@ -198,6 +198,8 @@ final class LockUser {
         turns++;
         granted.onLost(cause -> {
             client.trace(() -> "lost " + shown(granted) + ": " + cause);
+            // The work needs a moment to stop, and keeps its ticket until then.
+            client.later(60, granted::closeAsync);
             over(granted);
         });
     }

@@ -16,8 +16,10 @@ public enum RecipeBug {
     /** The deadline is measured from the answer of a renewal instead of its request. */
     DEADLINE_FROM_RECEIVE_TIME(
             Source.SESSION_CORE, "renewal.confirmed(now)", "renewal.confirmed(frontEnd.ticker.nanos() + 60_000_000L)"),
-    /** The ticket of a lost lease stays. */
-    PERMIT_LEAKS(Source.OWNERSHIP, "removeTicket(); onEnd", "onEnd"),
+    /** The ticket of a lost lease stays after that lease is closed. */
+    PERMIT_LEAKS(Source.OWNERSHIP, "if (vacates &&", "if (isFirst && vacates &&"),
+    /** The loss of a lease removes its ticket while the work still runs. */
+    LOSS_REMOVES_THE_TICKET(Source.OWNERSHIP, "DOWNGRADE_FAILED -> false;", "DOWNGRADE_FAILED -> true;"),
     /** A release also removes the ticket of the last contender. */
     RELEASE_DELETES_A_SUCCESSOR(
             Source.OWNERSHIP,
@@ -94,7 +96,7 @@ public enum RecipeBug {
     /** An attempt without waiting fails although the lock is free. */
     TRYING_GIVES_UP_TOO_EARLY(
             Source.TRY_CHECK,
-            "checks.stream().allMatch(CompletableFuture::join) ? Optional.of(sharing) : Optional.empty()",
+            "checks.stream().allMatch(Blocking::join) ? Optional.of(sharing) : Optional.empty()",
             "Optional.empty()"),
     /** An owner does not learn that another client has removed its ticket. */
     REMOVAL_IS_NOT_NOTICED(
@@ -150,11 +152,8 @@ public enum RecipeBug {
     /** The next term begins while the last task still works. */
     NEXT_TERM_DOES_NOT_WAIT_FOR_THE_TASK(
             Source.ELECTION, "if (!run.isTermOver || !run.isTaskOver) {", "if (!run.isTermOver || current != run) {"),
-    /** A task that ignores its stop signal keeps its term. */
-    HANGING_TASK_KEEPS_ITS_TERM(
-            Source.ELECTION,
-            "if (run.isTaskOver || run.isOverdue) {",
-            "if (!isLeaving || run.isTaskOver || run.isOverdue) {"),
+    /** A task that ignores its stop signal loses its term. */
+    HANGING_TASK_LOSES_ITS_TERM(Source.ELECTION, "hanging.add(run);", "hanging.add(run); run.term.release();"),
     /** An election competes only once. */
     ELECTION_DOES_NOT_STAND_AGAIN(Source.ELECTION, "enterAgain(run, backsOff ? pauses.next() : firstDelay);", ""),
 

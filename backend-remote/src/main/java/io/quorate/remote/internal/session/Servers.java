@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.supplyAsync;
 import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
 import com.google.common.net.HostAndPort;
-import com.google.common.util.concurrent.Uninterruptibles;
+import io.quorate.spi.kit.Blocking;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -92,7 +92,7 @@ public final class Servers implements AutoCloseable {
                 answer -> answer.thenAccept(status -> status.zxid().ifPresent(zxid -> anyServes.complete(true))));
         return supplyAsync(
                 () -> {
-                    CompletableFuture.anyOf(all, anyServes).join();
+                    Blocking.join(CompletableFuture.anyOf(all, anyServes));
                     awaitBriefly(all);
                     return IntStream.range(0, servers.size())
                             .mapToObj(i -> answers.get(i).getNow(ServerStatus.unreachable(servers.get(i))))
@@ -103,7 +103,9 @@ public final class Servers implements AutoCloseable {
 
     private static void awaitBriefly(CompletableFuture<?> answers) {
         try {
-            Uninterruptibles.getUninterruptibly(answers, STRAGGLER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            Blocking.get(answers, STRAGGLER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             // The caller inspects each answer.
         }
@@ -133,7 +135,7 @@ public final class Servers implements AutoCloseable {
                 .map(server -> supplyAsync(() -> question.apply(server), threads))
                 .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
+                .thenApply(all -> answers.stream().map(Blocking::join).toList());
     }
 
     @Override

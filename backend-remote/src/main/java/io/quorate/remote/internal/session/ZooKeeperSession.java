@@ -40,6 +40,7 @@ import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchListener;
 import io.quorate.spi.kit.BackendText;
+import io.quorate.spi.kit.Blocking;
 import io.quorate.spi.kit.SessionArguments;
 import io.quorate.spi.kit.SessionLifecycle;
 import java.time.Duration;
@@ -394,7 +395,7 @@ final class ZooKeeperSession implements Session {
             return;
         }
         try {
-            closed.get(closeMillis(), TimeUnit.MILLISECONDS);
+            Blocking.get(closed, closeMillis(), TimeUnit.MILLISECONDS);
             join();
         } catch (TimeoutException e) {
             log.warn(

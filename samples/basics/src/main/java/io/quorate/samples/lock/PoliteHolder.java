@@ -27,6 +27,7 @@ public final class PoliteHolder {
         try (Quorate batch = Quorate.builder().ownerName("batch").open(backend);
                 Quorate operator = Quorate.builder().ownerName("operator").open(backend)) {
             LockLease lease = batch.lock("reports").acquire(Duration.ofSeconds(5));
+            lease.onLost(cause -> lease.close());
             lease.onRevokeRequested(request -> {
                 System.out.println(request.requestedBy() + " asks: " + request.reason());
                 lease.close();

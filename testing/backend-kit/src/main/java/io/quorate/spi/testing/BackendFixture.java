@@ -6,6 +6,7 @@ import io.quorate.Key;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +146,7 @@ public interface BackendFixture extends AutoCloseable {
             thread.start();
         }
         try {
-            CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new)).join();
+            Blocking.join(CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new)));
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }

@@ -6,6 +6,7 @@ import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.spi.Session;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -95,7 +96,9 @@ public final class ModelSimulation {
 
     private static Optional<Session> session(Quorate client) {
         CompletableFuture<Session> current = client.context().session();
-        return current.isDone() && !current.isCompletedExceptionally() ? Optional.of(current.join()) : Optional.empty();
+        return current.isDone() && !current.isCompletedExceptionally()
+                ? Optional.of(Blocking.join(current))
+                : Optional.empty();
     }
 
     /** Closes all clients, and checks that they leave nothing and that no callback has thrown. */

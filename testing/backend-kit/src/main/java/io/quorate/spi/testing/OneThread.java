@@ -4,6 +4,7 @@ import io.quorate.ForAuthors;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -36,8 +37,10 @@ public final class OneThread implements Executor {
 
     /** Makes a call on the thread and returns its result, or throws what it throws. */
     public <T> T call(Callable<T> call) throws Exception {
+        FutureTask<T> task = new FutureTask<>(call);
+        pool.execute(task);
         try {
-            return pool.submit(call).get(WAIT_LIMIT_SECONDS, TimeUnit.SECONDS);
+            return task.get(WAIT_LIMIT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
         }

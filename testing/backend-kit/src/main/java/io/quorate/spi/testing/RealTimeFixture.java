@@ -1,6 +1,7 @@
 package io.quorate.spi.testing;
 
 import io.quorate.ForAuthors;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -28,7 +29,7 @@ public abstract class RealTimeFixture implements BackendFixture {
     @Override
     public <T extends @Nullable Object> T await(CompletableFuture<T> future) {
         try {
-            return future.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            return Blocking.get(future, LIMIT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof Error error) {
                 throw error;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.ForAuthors;
 import io.quorate.Subscription;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -180,7 +181,7 @@ public final class VirtualTime {
             throw failure("the future did not complete");
         }
         try {
-            return future.join();
+            return Blocking.join(future);
         } catch (CancellationException e) {
             throw e;
         } catch (CompletionException e) {

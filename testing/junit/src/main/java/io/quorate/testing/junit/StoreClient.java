@@ -12,6 +12,7 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
+import io.quorate.spi.kit.Blocking;
 import io.quorate.spi.kit.Exchange;
 import io.quorate.spi.kit.StoreConnection;
 import java.util.List;
@@ -73,7 +74,7 @@ final class StoreClient implements Backend {
         CompletableFuture<Void> resumed = new CompletableFuture<>();
         boolean isFirst = pauses.getAndIncrement() == 0;
         for (Session session : sessions) {
-            CompletableFuture<Void> paused = afterQueuedTasks(session, resumed::join);
+            CompletableFuture<Void> paused = afterQueuedTasks(session, () -> Blocking.join(resumed));
             // During an earlier pause, the event loop cannot begin this task.
             if (isFirst) {
                 TestStore.await("the client is paused", paused);

@@ -3,6 +3,7 @@ package io.quorate.testing.junit;
 import io.quorate.Quorate;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.BackendText;
+import io.quorate.spi.kit.Blocking;
 import io.quorate.testing.junit.StepFault.Recording;
 import java.time.Duration;
 import java.util.Collections;
@@ -124,8 +125,7 @@ final class SweepRun {
     private void verify() {
         if (injection.isCompletedExceptionally()) {
             throw new AssertionError(
-                    "the fault could not be injected",
-                    injection.handle((result, failure) -> failure).join());
+                    "the fault could not be injected", Blocking.join(injection.handle((result, failure) -> failure)));
         }
         instances.forEach(SweptInstance::verify);
         if (steps.size() >= MAX_STEPS) {

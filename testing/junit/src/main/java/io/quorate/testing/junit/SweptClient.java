@@ -5,6 +5,7 @@ import io.quorate.lease.Lease;
 import io.quorate.recipe.CallInterceptor;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Ticket;
+import io.quorate.spi.kit.Blocking;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,7 @@ final class SweptClient implements CallInterceptor {
 
     static SweptClient of(Quorate client) {
         // A client gets its interceptor with its first session.
-        client.context().session().join();
+        Blocking.join(client.context().session());
         if (client.context().interceptor() instanceof SweptClient swept) {
             return swept;
         }

@@ -13,6 +13,7 @@ import io.quorate.embedded.internal.session.EnsembleControls;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.BackendText;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -159,7 +160,7 @@ public final class TestEnsemble implements AutoCloseable {
 
     static Session sessionOf(Quorate client) {
         try {
-            return client.context().session().get(SESSION_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            return Blocking.get(client.context().session(), SESSION_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for the session of the client", e);

@@ -13,6 +13,7 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.Blocking;
 import io.quorate.spi.kit.StoreConnection;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
@@ -117,9 +117,9 @@ public final class TestStore implements AutoCloseable {
         new Consequences(Ticker.system(), sessions, withCallbacks).awaitCaughtUp(sessions);
     }
 
-    static void await(String event, Future<?> future) {
+    static void await(String event, CompletableFuture<?> future) {
         try {
-            future.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            Blocking.get(future, LIMIT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(printable("interrupted while waiting until " + event), e);
@@ -133,16 +133,18 @@ public final class TestStore implements AutoCloseable {
     public void close() {
         try (backend) {
             faults.heal();
-            Session session =
-                    backend.open(SessionOptions.builder("test").build()).get(CLEAN_UP_SECONDS, TimeUnit.SECONDS);
-            for (Key key : session.snapshot(namespace).get(CLEAN_UP_SECONDS, TimeUnit.SECONDS).entries().stream()
-                    .map(Entry::key)
-                    .sorted(Comparator.reverseOrder())
-                    .toList()) {
+            Session session = Blocking.get(
+                    backend.open(SessionOptions.builder("test").build()), CLEAN_UP_SECONDS, TimeUnit.SECONDS);
+            for (Key key :
+                    Blocking.get(session.snapshot(namespace), CLEAN_UP_SECONDS, TimeUnit.SECONDS).entries().stream()
+                            .map(Entry::key)
+                            .sorted(Comparator.reverseOrder())
+                            .toList()) {
                 // The store removes an empty queue by itself, so the key may be gone.
-                session.commit(Commit.builder().delete(key).build())
-                        .handle((result, failure) -> true)
-                        .get(CLEAN_UP_SECONDS, TimeUnit.SECONDS);
+                Blocking.get(
+                        session.commit(Commit.builder().delete(key).build()).handle((result, failure) -> true),
+                        CLEAN_UP_SECONDS,
+                        TimeUnit.SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -5,6 +5,7 @@ import io.quorate.embedded.internal.member.Member;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.kit.BackendText;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -155,7 +156,7 @@ public final class VirtualEnsemble implements AutoCloseable {
     public <T extends @Nullable Object> T await(CompletableFuture<T> future) {
         runUntil(future::isDone);
         try {
-            return future.join();
+            return Blocking.join(future);
         } catch (CompletionException e) {
             if (e.getCause() instanceof RuntimeException cause) {
                 throw cause;

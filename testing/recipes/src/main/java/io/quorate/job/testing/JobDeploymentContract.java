@@ -258,16 +258,18 @@ public abstract class JobDeploymentContract extends JobContract {
     }
 
     @Test
-    void runThatDoesNotEndIsAbandonedAfterTheTimeout() {
+    void runThatDoesNotEndIsLostWithItsClient() {
         ScheduledJob closing =
                 start("a", EACH_MINUTE, log.lasting("a"), options -> options.closeTimeout(Duration.ofMillis(200)));
         eventuallyIdle();
         start("b", EACH_MINUTE, log.brief("b"));
         advanceToRun(minute(1));
 
-        await(closing.closeAsync());
-
-        assertThat(closing).matches(Closings::isClosedByForce);
+        CompletableFuture<Void> closed = closing.closeAsync();
+        eventually(() -> Closings.isClosedByForce(closing), "the job has stopped waiting");
+        assertThat(closed).isNotDone();
+        assertThat(runs(Outcome.RUNNING)).hasSize(1);
+        await(clients().get(0).closeAsync());
         eventually(() -> runs(Outcome.LOST).size() == 1, "the loss is recorded");
         log.last().end.complete(null);
         advanceToRun(minute(2));

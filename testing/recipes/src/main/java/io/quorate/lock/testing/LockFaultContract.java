@@ -132,8 +132,8 @@ abstract class LockFaultContract extends BlockingLockContract {
         eventually(() -> session.state() != SessionState.CONNECTED, "the connection is lost");
         assertThat(lease.isHeld()).isFalse();
         eventually(() -> loss.get() == LossCause.CONNECTION_LOST, "the loss is reported with its cause");
+        lease.closeAsync();
         fixture().restore(session);
-
         Quorate b = open("b");
         assertThat(await(b.lock(NAME).acquireAsync()).isHeld()).isTrue();
         assertThat(lease.isHeld()).isFalse();
@@ -170,6 +170,7 @@ abstract class LockFaultContract extends BlockingLockContract {
         fixture().cut(session);
         eventually(() -> losses.get() == 1, "the deadline passes and is reported without a call");
         assertThat(lease.isHeld()).isFalse();
+        lease.closeAsync();
         fixture().restore(session);
 
         LockLease next = await(open("b").lock(NAME).acquireAsync());

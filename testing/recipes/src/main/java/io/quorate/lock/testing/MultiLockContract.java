@@ -139,7 +139,7 @@ public abstract class MultiLockContract extends RecipeContract {
     }
 
     @Test
-    void lossOfOneLockEndsTheLeaseAndReleasesTheOthers() {
+    void lossOfOneLockEndsTheWholeLease() {
         fixture().require(FaultKind.DELETE_RAW);
         Quorate a = open("a");
         LockLease lease = await(all(a));
@@ -151,6 +151,7 @@ public abstract class MultiLockContract extends RecipeContract {
         eventually(() -> !lease.isHeld(), "the lease is lost");
         assertThat(lease.state()).isEqualTo(Lease.State.LOST);
         eventually(() -> losses.equals(List.of(LossCause.ENTRY_DELETED)), "the loss is reported once");
+        lease.closeAsync();
         assertThat(await(all(open("b"))).token()).isGreaterThan(lease.token());
     }
 

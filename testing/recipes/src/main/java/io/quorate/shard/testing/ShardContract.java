@@ -116,17 +116,19 @@ public abstract class ShardContract extends ShardScenario {
     }
 
     @Test
-    void taskThatDoesNotEndIsAbandonedAndCounted() {
+    void taskThatDoesNotEndLosesItsShardWithItsClient() {
         UnaryOperator<ShardOwner.Builder> brief = builder -> builder.closeTimeout(Duration.ofMillis(100));
         ShardOwner a = started(open("a"), "a", brief, false);
         serves("a", SHARDS);
         started("b");
+        a.closeAsync();
+        eventually(() -> a.state() == RecipeState.CLOSED, "the owner has stopped waiting");
+        assertThat(log.servedBy("b")).isEmpty();
 
-        serves("b", 6);
+        await(clients().get(0).closeAsync());
 
-        eventually(() -> a.forcedHandOvers() == 6, "the owner has counted the hand-overs");
-        await(a.closeAsync());
-        assertThat(a.forcedHandOvers()).isEqualTo(12);
+        serves("b", SHARDS);
+        eventually(() -> a.forcedHandOvers() == SHARDS, "the owner has counted the hand-overs");
         log.obey();
     }
 

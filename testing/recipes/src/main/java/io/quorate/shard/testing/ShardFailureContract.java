@@ -219,7 +219,7 @@ public abstract class ShardFailureContract extends ShardScenario {
 
     @Tag("virtual-time")
     @Test
-    void taskThatHangsAfterStepDownIsReplaced() {
+    void taskThatHangsAfterStepDownKeepsItsShard() {
         assumeVirtualTime();
         ShardOwner a = started(open("a"), "a", DEFAULTS, false);
         serves("a", SHARDS);
@@ -228,8 +228,11 @@ public abstract class ShardFailureContract extends ShardScenario {
         hanging.shard().stepDown();
         pass(DEFAULT_CLOSE_TIMEOUT.plusSeconds(2));
 
+        assertThat(latest(7)).isSameAs(hanging);
+        hanging.end();
+        pass(Duration.ofSeconds(2));
         assertThat(latest(7)).isNotSameAs(hanging);
-        assertThat(a.forcedHandOvers()).isEqualTo(1);
+        assertThat(a.forcedHandOvers()).isZero();
     }
 
     private Service evict(int shard) {

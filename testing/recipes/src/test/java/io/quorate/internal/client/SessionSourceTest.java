@@ -1,6 +1,7 @@
 package io.quorate.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Commit;
@@ -19,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Tests that callers get the session in the order in which they asked for it, and never one that has ended. */
@@ -214,24 +214,19 @@ final class SessionSourceTest {
     void timeInTheEventLoopCountsAgainstTheLimitOfAWait() throws InterruptedException {
         ScriptedSession time = new ScriptedSession();
         SessionSource timed = new SessionSource(backend, sessions.options(), Events.NONE, time.eventLoop());
-        CompletableFuture<Long> remainingNanos = new CompletableFuture<>() {
-            @Override
-            public Long get(long timeout, TimeUnit unit) {
-                return unit.toNanos(timeout);
-            }
-        };
+        Duration limit = Duration.ofDays(1);
         time.nanos = 500;
 
-        long remaining = Await.within(
-                Duration.ofNanos(100),
-                timed,
-                () -> {
-                    time.nanos += 30;
-                    return remainingNanos;
-                },
-                IllegalStateException::new);
-
-        assertThat(remaining).isEqualTo(70);
+        // A wait that did not count that time would last for a day.
+        assertThatThrownBy(() -> Await.within(
+                        limit,
+                        timed,
+                        () -> {
+                            time.nanos += limit.toNanos();
+                            return new CompletableFuture<>();
+                        },
+                        () -> new IllegalStateException("timeout")))
+                .hasMessage("timeout");
     }
 
     @Test

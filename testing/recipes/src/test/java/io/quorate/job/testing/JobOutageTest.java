@@ -229,8 +229,10 @@ final class JobOutageTest extends JobContract {
         assertThat(log.last().heldWhenStopped).isTrue();
         pass(2);
 
-        assertThat(closed).isDone();
+        assertThat(closed).isNotDone();
         assertThat(job).matches(Closings::isClosedByForce);
+        log.last().end.complete(null);
+        await(closed);
     }
 
     @Test

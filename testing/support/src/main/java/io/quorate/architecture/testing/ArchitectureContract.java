@@ -130,6 +130,11 @@ public abstract class ArchitectureContract {
     }
 
     @Test
+    void waitsRunNoForeignTask() {
+        check(ArchitectureRules.waitsRunNoForeignTask());
+    }
+
+    @Test
     void configurationIsPassedIn() {
         check(ArchitectureRules.noSystemPropertyIsRead(propertyReaders()));
     }

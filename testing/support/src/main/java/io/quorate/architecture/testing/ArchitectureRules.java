@@ -41,6 +41,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -216,6 +218,28 @@ public final class ArchitectureRules {
                         describe("an asynchronous step has no executor", ArchitectureRules::runsOnTheDefaultExecutor))
                 .because("on small machines the default executor of CompletableFuture starts a thread for each task:"
                         + " pass the executor of the session or of the caller");
+    }
+
+    /** Returns the rule that only the class {@code Blocking} waits for a future. Samples are a user's code. */
+    public static ArchRule waitsRunNoForeignTask() {
+        return noClasses()
+                .that(not(isOneOf(Set.of("io.quorate.spi.kit.Blocking"))))
+                .and()
+                .resideOutsideOfPackage("io.quorate.samples..")
+                .should()
+                .accessTargetWhere(describe("a thread waits for a future", ArchitectureRules::waitsForAFuture))
+                .because("on a fork-join pool, that wait runs other tasks under the caller's locks: use Blocking");
+    }
+
+    private static boolean waitsForAFuture(JavaAccess<?> access) {
+        JavaClass owner = access.getTargetOwner();
+        if (owner.getPackageName().startsWith("com.google.common")) {
+            return access.getName().startsWith("get")
+                    && parametersOf(access).stream().anyMatch(parameter -> parameter.isAssignableTo(Future.class));
+        }
+        return owner.isAssignableTo(Future.class)
+                && !owner.isEquivalentTo(FutureTask.class)
+                && Set.of("get", "join").contains(access.getName());
     }
 
     /** Returns the rule that configuration is passed in, except to the named classes. */

@@ -2,6 +2,7 @@ package io.quorate.cli.output;
 
 import io.quorate.Quorate;
 import io.quorate.internal.Printable;
+import io.quorate.spi.kit.Blocking;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -135,11 +136,8 @@ public final class Notices implements AutoCloseable {
             say("interrupted; " + state);
         }
         if (client != null) {
-            client.closeAsync()
-                    .copy()
-                    .orTimeout(1, TimeUnit.SECONDS)
-                    .handle((closed, failure) -> true)
-                    .join();
+            Blocking.join(
+                    client.closeAsync().copy().orTimeout(1, TimeUnit.SECONDS).handle((closed, failure) -> true));
         }
     }
 

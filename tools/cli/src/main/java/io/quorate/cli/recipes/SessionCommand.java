@@ -4,6 +4,7 @@ import io.quorate.Quorate;
 import io.quorate.SessionId;
 import io.quorate.cli.connect.Subcommand;
 import io.quorate.spi.OpenSession;
+import io.quorate.spi.kit.Blocking;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,7 @@ public final class SessionCommand extends Subcommand.Group {
 
     private static List<OpenSession> others(Quorate quorate) throws InterruptedException {
         List<OpenSession> all = quorate.admin().sessions();
-        SessionId own = quorate.context().session().join().id();
+        SessionId own = Blocking.join(quorate.context().session()).id();
         return all.stream().filter(session -> !session.id().equals(own)).toList();
     }
 

@@ -15,6 +15,7 @@ import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.core.annotation.AnnotationUtils;
@@ -36,6 +37,8 @@ final class JobMethod {
     private final ScheduledJob.Builder builder;
     private final Supplier<List<String>> settings;
     private final List<String> usedSettings;
+
+    private volatile CompletableFuture<Void> lastCall = CompletableFuture.completedFuture(null);
 
     JobMethod(
             String name,
@@ -73,7 +76,10 @@ final class JobMethod {
                 .retries(
                         attributes.value("retries", job.retries(), Integer.class),
                         attributes.value("retryDelay", job.retryDelay(), Duration.class))
-                .closeTimeout(attributes.value("closeTimeout", job.closeTimeout(), Duration.class));
+                .closeTimeout(
+                        job.closeTimeout().isEmpty()
+                                ? ShutdownOrder.timeOfScheduledMethods(attributes)
+                                : attributes.value("closeTimeout", job.closeTimeout(), Duration.class));
         String clock = attributes.text(job.clock());
         if (!clock.isEmpty()) {
             builder.clock(Attributes.checked("clock", () -> attributes.beans().getBean(clock, InstantSource.class)));
@@ -114,7 +120,14 @@ final class JobMethod {
         return job;
     }
 
+    /** Returns a future that completes when the call in progress has ended, or at once if there is none. */
+    CompletableFuture<Void> whenIdle() {
+        return lastCall;
+    }
+
     private void run(JobRun run) throws Exception {
+        CompletableFuture<Void> call = new CompletableFuture<>();
+        lastCall = call;
         ThreadLeases.Hold hold = current.hold(run, null);
         try {
             target.callAsJob(current);
@@ -122,6 +135,7 @@ final class JobMethod {
             ReflectionUtils.rethrowException(e.getUndeclaredThrowable());
         } finally {
             hold.end();
+            call.complete(null);
         }
     }
 

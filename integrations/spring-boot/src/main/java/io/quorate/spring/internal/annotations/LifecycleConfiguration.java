@@ -36,7 +36,13 @@ public class LifecycleConfiguration {
             Quorate quorate,
             ConfigurableListableBeanFactory beans,
             AnnotatedMethods methods,
-            QuorateProperties properties) {
-        return new RecipeLifecycle(quorate, beans, methods, properties);
+            QuorateProperties properties,
+            ShutdownOrder shutdown) {
+        return new RecipeLifecycle(quorate, beans, methods, properties, shutdown);
+    }
+
+    @Bean
+    ShutdownOrder quorateShutdownOrder(ConfigurableListableBeanFactory beans, AnnotatedMethods methods) {
+        return new ShutdownOrder(beans, methods);
     }
 }

@@ -13,7 +13,9 @@ import io.quorate.leader.LeaderElection;
 import io.quorate.lease.Contender;
 import io.quorate.recipe.CompetingRecipe;
 import io.quorate.spi.Session;
+import io.quorate.spi.kit.Blocking;
 import io.quorate.spring.LeaderOnly;
+import io.quorate.spring.internal.calls.Attributes;
 import io.quorate.spring.internal.calls.LeaderOnlyWork;
 import io.quorate.spring.internal.client.QuorateProperties;
 import java.time.Duration;
@@ -43,15 +45,15 @@ import org.springframework.context.SmartLifecycle;
  * application shuts down. They get no work while the application reports that it is broken.
  *
  * <p>It has the highest phase. It therefore starts after the web server, and stops before the server waits for its
- * requests, so that another instance leads meanwhile. Locks stay held: the client releases them when Spring destroys
- * it, after all phases.
+ * requests, so that another instance leads meanwhile. It does not wait for running methods, which would delay the
+ * server; {@link ShutdownOrder} does that later.
  */
 public final class RecipeLifecycle
         implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<LivenessState>> {
 
     private static final Logger log = EscapingLogger.of(RecipeLifecycle.class);
 
-    /** How long an interrupted {@link LeaderOnly} method may take to end before another instance leads. */
+    /** How long an interrupted {@link LeaderOnly} method may take to end before the shutdown continues. */
     private static final Duration LEADER_ONLY_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
@@ -61,8 +63,9 @@ public final class RecipeLifecycle
     private final AnnotatedMethods methods;
     private final Duration leaderOnlyGrace;
     private final boolean autoStartup;
+    private final ShutdownOrder shutdown;
 
-    /** The application's beans that compete. {@link #stop} adds the jobs, and closes them all. */
+    /** The application's beans that compete. */
     private final List<CompetingRecipe> started = new CopyOnWriteArrayList<>();
 
     /** The elections that this class has created for {@link LeaderOnly} methods whose name no bean has. */
@@ -83,8 +86,11 @@ public final class RecipeLifecycle
             Quorate quorate,
             ConfigurableListableBeanFactory beans,
             AnnotatedMethods methods,
-            QuorateProperties properties) {
-        this.leaderOnlyGrace = properties.leaderOnlyGrace();
+            QuorateProperties properties,
+            ShutdownOrder shutdown) {
+        Duration grace = properties.leaderOnlyGrace();
+        this.leaderOnlyGrace = grace == null ? ShutdownOrder.timeOfScheduledMethods(new Attributes(beans)) : grace;
+        this.shutdown = shutdown;
         this.autoStartup = properties.autoStartup();
         if (leaderOnlyGrace.isNegative()) {
             throw new IllegalArgumentException(
@@ -200,8 +206,10 @@ public final class RecipeLifecycle
 
     private static void awaitAll(List<CompletableFuture<?>> futures, Duration atMost) {
         try {
-            CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
-                    .get(TimeUnit.NANOSECONDS.convert(atMost), TimeUnit.NANOSECONDS);
+            Blocking.get(
+                    CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new)),
+                    TimeUnit.NANOSECONDS.convert(atMost),
+                    TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -240,34 +248,43 @@ public final class RecipeLifecycle
 
     // ---------------------------------------------------------------- shutdown
 
-    /**
-     * Hands over everything at the same time. Then waits for the bodies, which may need beans that Spring destroys
-     * later.
-     */
+    /** Hands over each job and leadership as soon as its methods have ended. Does not wait. */
     @Override
     public void stop() {
         running = false;
+        List<CompetingRecipe> recipes = new ArrayList<>(started);
+        started.clear();
+        recipes.forEach(CompetingRecipe::closeAsync);
         synchronized (jobs) {
             runsJobs = false;
-            started.addAll(jobs.values());
-            started.addAll(closing);
+            jobs.forEach((method, job) -> method.whenIdle().thenRun(job::closeAsync));
+            recipes.addAll(jobs.values());
+            recipes.addAll(closing);
             jobs.clear();
         }
-        started.forEach(CompetingRecipe::closeAsync);
-        endLeaderOnlyWork();
-        started.forEach(CompetingRecipe::close);
-        started.clear();
+        Map<Candidate, CompletableFuture<?>> drained = new HashMap<>();
+        elections.forEach((work, election) -> drained.put(election, work.drain().thenRun(election::closeAsync)));
+        elections.clear();
+        shutdown.afterRequests(() -> {
+            recipes.forEach(CompetingRecipe::closeAsync);
+            endLeaderOnlyWork(drained);
+            recipes.forEach(CompetingRecipe::close);
+        });
     }
 
-    /** Hands over each leadership when its methods have ended. Interrupts those that still run after the grace. */
-    private void endLeaderOnlyWork() {
-        List<CompletableFuture<?>> drained = new ArrayList<>();
-        elections.forEach((work, election) -> drained.add(work.drain().thenRun(election::closeAsync)));
-        awaitAll(drained, leaderOnlyGrace);
-        // Closing an election interrupts its methods.
-        elections.values().forEach(Candidate::closeAsync);
-        elections.values().forEach(Candidate::close);
-        elections.clear();
+    /** Waits for the methods of these elections, and interrupts those that still run after the grace. */
+    private void endLeaderOnlyWork(Map<Candidate, CompletableFuture<?>> drained) {
+        awaitAll(List.copyOf(drained.values()), leaderOnlyGrace);
+        drained.forEach((election, idle) -> {
+            if (!idle.isDone()) {
+                log.warn(
+                        "The methods of {} have to stop, because the quorate.leader-only-grace of {} is over",
+                        election,
+                        Durations.format(leaderOnlyGrace));
+                election.closeAsync();
+            }
+        });
+        drained.keySet().forEach(Candidate::close);
     }
 
     @Override

@@ -2,11 +2,12 @@ package io.quorate.spring.internal.calls;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.lease.ForwardingLease;
+import io.quorate.spi.kit.Blocking;
 import io.quorate.spring.ClusterScheduled;
 import java.lang.reflect.Method;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.util.ReflectionUtils;
@@ -39,23 +40,20 @@ final class AsyncJobRun {
 
     private static void await(AsyncWork work) throws ExecutionException {
         try {
-            work.get();
+            Blocking.get(work);
         } catch (InterruptedException stop) {
             cancelUntilOver(work);
         }
     }
 
+    /** The run keeps its lease until the work has ended. A plain future is cancelled only after that lease is gone. */
     private static void cancelUntilOver(AsyncWork work) throws ExecutionException {
-        boolean wasHeld = true;
-        while (wasHeld) {
-            wasHeld = work.lease().isHeld();
-            work.cancel(true);
-            try {
-                work.get(AsyncLeaderOnly.STOP_POLL.toMillis(), TimeUnit.MILLISECONDS);
-                return;
-            } catch (InterruptedException | TimeoutException e) {
-                // The run keeps its lease until the work has ended, or the job stops waiting for it.
-            }
+        work.cancel(true);
+        Blocking.join(CompletableFuture.anyOf(work, ForwardingLease.whenVacated(work.lease()))
+                .exceptionally(failure -> failure));
+        work.cancel(true);
+        if (work.isDone()) {
+            await(work);
         }
     }
 }

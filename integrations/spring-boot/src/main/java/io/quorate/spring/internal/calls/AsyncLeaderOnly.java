@@ -8,7 +8,6 @@ import io.quorate.lease.AsyncRun;
 import io.quorate.lease.Lease;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spring.LeaderOnly;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -25,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * the call fails and its work is cancelled.
  */
 record AsyncLeaderOnly(LeaderOnlyWork leader, Supplier<Quorate> client) implements AsyncMethod.LeaseSource {
-
-    /** How often to check a term that has to stop. No callback reports that an election has stopped waiting. */
-    static final Duration STOP_POLL = Duration.ofMillis(50);
 
     @Override
     public CompletableFuture<@Nullable Object> run(
@@ -46,13 +42,11 @@ record AsyncLeaderOnly(LeaderOnlyWork leader, Supplier<Quorate> client) implemen
         Subscription stop = term.onStop(() -> {
             result.completeExceptionally(new OwnershipLostException(
                     "the leadership of " + call.method().getName(), term.token(), "its term has to end"));
-            cancelUntilOver(context, work);
+            work.cancel(true);
         });
-        // A client that closes drops its timers.
-        Subscription closing = context.onCloseLast(() -> CompletableFuture.completedFuture(work.cancel(true)));
         Supplier<CompletableFuture<Void>> leave = () -> {
             stop.close();
-            closing.close();
+
             if (work.isDone() && !work.isCancelled()) {
                 leader.count(call.method(), work.isCompletedExceptionally());
             }
@@ -62,14 +56,5 @@ record AsyncLeaderOnly(LeaderOnlyWork leader, Supplier<Quorate> client) implemen
         new AsyncRun<>(context, term, leave, result)
                 .start(() -> AsyncMethod.proceed(call, invocation, callerContext, work));
         return result;
-    }
-
-    private static void cancelUntilOver(RecipeContext context, AsyncWork work) {
-        boolean wasHeld = work.lease().isHeld();
-        work.cancel(true);
-        if (wasHeld && !work.isDone()) {
-            var unused = context.schedule(
-                    STOP_POLL, () -> context.callbackExecutor().execute(() -> cancelUntilOver(context, work)));
-        }
     }
 }

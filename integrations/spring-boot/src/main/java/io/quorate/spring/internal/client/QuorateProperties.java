@@ -23,7 +23,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param ownerName Name of this instance, as people see it in the queue of a lock. By default the name of the
  *     application, the host and the process id.
  * @param leaderOnlyGrace Time that a running leader-only method may take to finish at shutdown before its thread is
- *     interrupted.
+ *     interrupted. By default the time that Spring Boot gives a scheduled method, 30 seconds.
  * @param requiredForHealth Whether an outage of the backend makes the application's health DOWN. An instance with a
  *     member is then also not ready without a quorum.
  * @param warnOfStaleEntities Whether to warn at startup if a locked method can get an entity without a version from
@@ -41,7 +41,7 @@ public record QuorateProperties(
         @Nullable Duration sessionTimeout,
         @DefaultValue("10s") Duration operationTimeout,
         @Nullable String ownerName,
-        @DefaultValue("5s") Duration leaderOnlyGrace,
+        @Nullable Duration leaderOnlyGrace,
         @DefaultValue("false") boolean requiredForHealth,
         @DefaultValue("true") boolean warnOfStaleEntities) {
 

@@ -10,6 +10,7 @@ import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.RequestCounts;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.kit.Blocking;
 import io.quorate.spring.ConfigHealthCheck;
 import io.quorate.spring.internal.annotations.RecipeLifecycle;
 import io.quorate.spring.internal.client.StartException;
@@ -140,8 +141,10 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
             loaded.add(watcher.awaitAsync(any -> true).thenAccept(first -> replace(codec, first.value())));
         }
         try {
-            CompletableFuture.allOf(loaded.toArray(CompletableFuture<?>[]::new))
-                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            Blocking.get(
+                    CompletableFuture.allOf(loaded.toArray(CompletableFuture<?>[]::new)),
+                    timeout.toMillis(),
+                    TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             loaded.forEach(future -> future.cancel(false));
         }

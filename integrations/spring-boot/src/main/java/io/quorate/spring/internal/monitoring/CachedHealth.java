@@ -6,6 +6,7 @@ import io.quorate.spi.BackendView;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,7 +70,7 @@ final class CachedHealth {
         Session session = quorate.context().openSession();
         long limit = session != null && session.state() == SessionState.CONNECTED ? LIMIT_MILLIS : LIMIT_MILLIS / 4;
         try {
-            BackendView view = quorate.admin().describeAsync().get(limit, TimeUnit.MILLISECONDS);
+            BackendView view = Blocking.get(quorate.admin().describeAsync(), limit, TimeUnit.MILLISECONDS);
             Map<String, Object> members = new LinkedHashMap<>();
             view.members().forEach(member -> members.put(member.name(), details(member)));
             Map<String, Object> details = new LinkedHashMap<>();
@@ -103,7 +104,7 @@ final class CachedHealth {
     /** Returns why a backend that serves refuses this client's namespace. */
     private Optional<String> refusal() throws InterruptedException {
         try {
-            quorate.context().session().get(LIMIT_MILLIS, TimeUnit.MILLISECONDS);
+            Blocking.get(quorate.context().session(), LIMIT_MILLIS, TimeUnit.MILLISECONDS);
             return Optional.empty();
         } catch (ExecutionException | TimeoutException e) {
             return Optional.ofNullable(e.getCause())

@@ -284,7 +284,7 @@ final class AnnotatedBeansTest {
         application.registerBean(SlowReport.class, () -> report);
         RecipeLifecycle lifecycle = application.started().getBean(RecipeLifecycle.class);
         application.quorate().job("a").runNow();
-        Thread stop = new Thread(lifecycle::stop);
+        Thread stop = new Thread(application::stop);
         try {
             assertThat(report.begun).succeedsWithin(BareApplication.LIMIT);
             application.with("every", every);

@@ -50,7 +50,13 @@ public final class BareApplication extends GenericApplicationContext {
         registerBean(MissedBeans.class, MissedBeans::new);
         registerBean(
                 RecipeLifecycle.class,
-                () -> new RecipeLifecycle(quorate(), getBeanFactory(), methods, getBean(QuorateProperties.class)));
+                () -> new RecipeLifecycle(
+                        quorate(),
+                        getBeanFactory(),
+                        methods,
+                        getBean(QuorateProperties.class),
+                        getBean(ShutdownOrder.class)));
+        registerBean(ShutdownOrder.class, () -> new ShutdownOrder(getBeanFactory(), methods));
         for (Class<?> bean : beans) {
             registerBean(bean);
         }

@@ -192,7 +192,8 @@ final class ScheduledWorkTest {
                                 "retries",
                                 "retryDelay",
                                 "closeTimeout")
-                        .isEqualTo(ScheduledJob.builder("launch", after -> Optional.empty())))
+                        .isEqualTo(ScheduledJob.builder("launch", after -> Optional.empty())
+                                .closeTimeout(Duration.ofSeconds(30))))
                 .extracting("clock")
                 .containsOnlyOnce(Optional.of(context.getBean("future")));
     }

@@ -246,7 +246,7 @@ final class AsyncLeasesTest {
     }
 
     @Test
-    void futureIsCancelledOnceItsTermStopsWaiting() {
+    void futureKeepsItsTermAfterAStepDown() {
         CompletableFuture<Void> endless = new CompletableFuture<>();
         List<Leadership> terms = new ArrayList<>();
         CompletableFuture<Void> call = orders.lead(null, term -> {
@@ -260,9 +260,12 @@ final class AsyncLeasesTest {
         assertFailed(call, "its term has to end");
         assertThat(endless).isNotDone();
         assertThat(orders.lead(null, term -> endless)).as("a further call").isCompleted();
-        pass(5);
-
-        assertThat(endless).isCancelled();
+        pass(60);
+        assertThat(endless).isNotDone();
+        assertThat(terms.get(0).isHeld()).isTrue();
+        endless.complete(null);
+        pass(1);
+        assertThat(terms.get(0).isHeld()).isFalse();
     }
 
     @Test

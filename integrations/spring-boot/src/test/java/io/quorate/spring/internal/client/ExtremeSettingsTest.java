@@ -14,6 +14,7 @@ import io.quorate.spring.breaker.BreakerCalls;
 import io.quorate.spring.internal.annotations.AttributeParsers;
 import io.quorate.spring.internal.annotations.BareApplication;
 import io.quorate.spring.internal.annotations.RecipeLifecycle;
+import io.quorate.spring.internal.annotations.ShutdownOrder;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.DirectoryStream;
@@ -183,6 +184,7 @@ final class ExtremeSettingsTest {
         assertThat(ran).isTrue();
         // Spring only logs a failure of the shutdown.
         application.getBean(RecipeLifecycle.class).stop();
+        application.getBean(ShutdownOrder.class).stop();
         application.quorate().close();
     }
 

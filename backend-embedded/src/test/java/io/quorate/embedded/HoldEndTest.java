@@ -1,0 +1,7 @@
+package io.quorate.embedded;
+
+import io.quorate.suite.testing.HoldEndContract;
+import io.quorate.support.Gate;
+
+@Gate
+final class HoldEndTest extends HoldEndContract implements OnThreeMembers {}

@@ -1,0 +1,110 @@
+package io.quorate.spring.internal.annotations;
+
+import io.quorate.Quorate;
+import io.quorate.spring.internal.calls.Attributes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.Environment;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+
+/**
+ * Lets the work under leases end before Spring destroys the client. It stops in the phase of Spring's own scheduler,
+ * after the web server has drained its requests. There it waits for the jobs and leaders that {@link RecipeLifecycle}
+ * has closed. It also tells Spring to destroy the executors and the annotated beans before the client.
+ */
+public final class ShutdownOrder implements SmartLifecycle {
+
+    private final ConfigurableListableBeanFactory beans;
+    private final AnnotatedMethods methods;
+    private final Queue<Runnable> waits = new ConcurrentLinkedQueue<>();
+    private volatile boolean running;
+
+    ShutdownOrder(ConfigurableListableBeanFactory beans, AnnotatedMethods methods) {
+        this.beans = beans;
+        this.methods = methods;
+    }
+
+    /** Returns how long Spring Boot lets a running {@code @Scheduled} method continue at shutdown. */
+    static Duration timeOfScheduledMethods(Attributes attributes) {
+        return Collections.max(List.of(
+                property(attributes, "spring.lifecycle.timeout-per-shutdown-phase", "30s"),
+                property(attributes, "spring.task.scheduling.shutdown.await-termination-period", "0s")));
+    }
+
+    private static Duration property(Attributes attributes, String name, String byDefault) {
+        String value = attributes
+                .beans()
+                .getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class)
+                .getProperty(name, "");
+        return attributes.value(name, value.isBlank() ? byDefault : value, Duration.class);
+    }
+
+    /** Runs a wait on the thread that stops this bean. */
+    void afterRequests(Runnable wait) {
+        waits.add(wait);
+    }
+
+    @Override
+    public void start() {
+        running = true;
+    }
+
+    @Override
+    public void stop() {
+        running = false;
+        for (String client : beans.getBeanNamesForType(Quorate.class, false, false)) {
+            destroyUsersBefore(client);
+        }
+        for (Runnable wait = waits.poll(); wait != null; wait = waits.poll()) {
+            wait.run();
+        }
+    }
+
+    /** An executor may wait for tasks that call annotated methods, and Spring knows of neither dependency. */
+    private void destroyUsersBefore(String client) {
+        Set<String> needed = new HashSet<>();
+        addWithDependencies(client, needed);
+        List<String> newestFirst = new ArrayList<>(List.of(beans.getSingletonNames()));
+        Collections.reverse(newestFirst);
+        List<String> executors = List.of(beans.getBeanNamesForType(Executor.class, false, false));
+        Stream.concat(
+                        newestFirst.stream().filter(executors::contains),
+                        newestFirst.stream().filter(methods::hasProcessed))
+                .filter(user -> !needed.contains(user))
+                .forEach(user -> beans.registerDependentBean(client, user));
+    }
+
+    private void addWithDependencies(String bean, Set<String> found) {
+        if (found.add(bean)) {
+            for (String dependency : beans.getDependenciesForBean(bean)) {
+                addWithDependencies(dependency, found);
+            }
+        }
+    }
+
+    @Override
+    public int getPhase() {
+        return ExecutorConfigurationSupport.DEFAULT_PHASE;
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    /** See {@link RecipeLifecycle#isPauseable()}. */
+    public boolean isPauseable() {
+        return false;
+    }
+}
