@@ -194,14 +194,14 @@ public final class GuardedProcessTest {
     void commandDoesNotStartAfterAFreezeAtTheLastCheck() throws Exception {
         lease.remaining = Duration.ofMillis(600);
         AtomicInteger readings = new AtomicInteger();
-        List<ProcessHandle> others = ProcessHandle.current().children().toList();
         lease.afterReading = () -> {
+            if (readings.get() == 0) {
+                // The watchdog's command line is empty while setsid starts the shell.
+                await().atMost(WAIT_LIMIT).until(() -> !hasChild("setsid") && hasChild("QUORATE_RUN_"));
+            }
             // The first reading sets the watchdog's timeout.
             if (readings.incrementAndGet() == 2) {
-                // Waits for the watchdog's end. Its command line is empty while setsid starts the shell.
-                await().atMost(WAIT_LIMIT)
-                        .until(() -> ProcessHandle.current().children().allMatch(others::contains));
-                lease.remaining = Duration.ZERO;
+                freezeWhileChildRuns("QUORATE_RUN_");
             }
         };
 
