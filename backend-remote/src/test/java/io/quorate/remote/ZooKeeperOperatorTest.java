@@ -12,6 +12,7 @@ import io.quorate.CommitFailedException;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.config.ConfigUpdate;
 import io.quorate.lease.LockLease;
 import io.quorate.remote.ZooKeeperOptions.Authentication;
 import io.quorate.remote.ZooKeeperOptions.Secret;
@@ -26,13 +27,16 @@ import io.quorate.spi.WatchBatch;
 import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -109,6 +113,30 @@ final class ZooKeeperOperatorTest {
         });
 
         assertThat(await(changes)).singleElement().isInstanceOf(WatchBatch.Change.Put.class);
+    }
+
+    @Test
+    void readerNeedsOnlyTheRightsThatItsErrorNames() throws Exception {
+        Quorate publisher = quorate(backend(config("reader")), "publisher");
+        publisher.configPublisher("pool").publish(ConfigUpdate.create().set("size", "8"));
+        await(publisher.closeAsync());
+        ZooKeeper raw = raw();
+        for (String path : ZKUtil.listSubTreeBFS(raw, "/reader")) {
+            permit(raw, path, Perms.READ | Perms.ADMIN);
+        }
+        assertThatThrownBy(() -> quorate(backend(config("reader")), "refused"))
+                .isInstanceOf(AccessDeniedException.class)
+                .hasMessageContaining("read, create and delete on /reader/quorate/sessions");
+
+        permit(raw, "/reader/quorate/sessions", Perms.READ | Perms.CREATE | Perms.DELETE);
+
+        var pool = quorate(backend(config("reader")), "reader").watchConfig("pool");
+        assertThat(pool.current().value().getInt("size", 0)).isEqualTo(8);
+    }
+
+    private static void permit(ZooKeeper raw, String path, int rights) throws Exception {
+        // ZooKeeper looks for null in the list, which List.of refuses.
+        raw.setACL(path, Arrays.asList(new ACL(rights, ZooDefs.Ids.ANYONE_ID_UNSAFE)), -1);
     }
 
     @Test

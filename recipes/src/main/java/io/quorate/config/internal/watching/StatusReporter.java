@@ -86,7 +86,7 @@ final class StatusReporter {
             BiFunction<ConfigEntries, Optional<ConfigEntries>, String> answerTo,
             Executor executor,
             Executor callbacks) {
-        String what = "The watcher of configuration '" + settings.name() + "'";
+        String what = "The status of configuration '" + settings.name() + "', which publishStatus(false) turns off,";
         this.owner = context.sessionOptions().ownerName();
         this.executor = executor;
         this.callbacks = callbacks;
