@@ -16,7 +16,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     // Their pauses are those that a reader would write.
     private static final Set<String> CLOCK_READERS = Set.of(
             "io.quorate.samples.leader.LeaderOnlyJob",
-            "io.quorate.samples.leader.SendReports",
+            "io.quorate.samples.FourRecipes",
             "io.quorate.samples.quorum.Application",
             "io.quorate.samples.breaker.GuardedStore",
             "io.quorate.samples.breaker.ReconfiguredBreaker",

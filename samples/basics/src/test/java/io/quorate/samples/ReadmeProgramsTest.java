@@ -10,22 +10,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.spi.ToolProvider;
 import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** Copies each program of the README into an empty directory, compiles it, and runs it on two backends. */
+/** Copies the program of the README into an empty directory, compiles it, and runs it on two backends. */
 @Gate
 final class ReadmeProgramsTest {
 
-    @ParameterizedTest(name = "{0}")
-    @CsvSource({
-        "ShipOrder, Ships order 42 under token \\d+",
-        "SendReports, Only the leader sends reports",
-        "SizePool, Pool\\[size=8] Pool\\[size=16] .*size: the value is not an int.*",
-        "CallBank, Calls the bank"
-    })
-    void copiedProgramRuns(String name, String output, @TempDir Path directory) throws Exception {
+    @Test
+    void copiedProgramRuns(@TempDir Path directory) throws Exception {
+        String name = "FourRecipes";
+        String output = String.join(
+                " ",
+                "Ships order 42 under token \\d+",
+                "Only the leader sends reports",
+                "Calls the bank, unless it keeps failing",
+                "Pool\\[size=8] Pool\\[size=16] .*size: the value is not an int.*");
         compile(Files.writeString(directory.resolve(name + ".java"), program(name)));
 
         URL[] classes = {directory.toUri().toURL()};

@@ -28,7 +28,6 @@ import io.quorate.samples.job.ScheduledReport;
 import io.quorate.samples.leader.FirstLatch;
 import io.quorate.samples.leader.LeaderAddress;
 import io.quorate.samples.leader.LeaderOnlyJob;
-import io.quorate.samples.leader.SendReports;
 import io.quorate.samples.lock.FirstLock;
 import io.quorate.samples.lock.GuardedWrite;
 import io.quorate.samples.lock.HangingTask;
@@ -36,7 +35,6 @@ import io.quorate.samples.lock.LimitedJobs;
 import io.quorate.samples.lock.MoneyTransfer;
 import io.quorate.samples.lock.PoliteHolder;
 import io.quorate.samples.lock.SharedCatalog;
-import io.quorate.samples.lock.ShipOrder;
 import io.quorate.samples.lock.TwoClients;
 import io.quorate.samples.lock.ZooKeeperLogin;
 import io.quorate.samples.metrics.MeteredClient;
@@ -175,9 +173,9 @@ final class SamplesTest {
     Stream<Arguments> locks() {
         return Stream.of(
                 Arguments.of("/locks", "orders/42", (Sample) FirstLock::main),
-                Arguments.of("/locks", "orders/42", (Sample) ShipOrder::main),
+                Arguments.of("/locks", "orders/42", (Sample) FourRecipes::main),
                 Arguments.of("/leaders", "reports", (Sample) LeaderOnlyJob::main),
-                Arguments.of("/leaders", "reports", (Sample) SendReports::main),
+                Arguments.of("/leaders", "reports", (Sample) FourRecipes::main),
                 Arguments.of("/own-locks", "printer", (Sample) OwnLock::main));
     }
 

@@ -1,16 +1,29 @@
-package io.quorate.samples.config;
+package io.quorate.samples;
 
 import io.quorate.Quorate;
-import io.quorate.config.ConfigRefusedException;
-import io.quorate.config.ConfigUpdate;
-import io.quorate.config.DefaultValue;
+import io.quorate.config.*;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 
-public class SizePool {
+public class FourRecipes {
     record Pool(@DefaultValue("8") int size) {}
 
     public static void main(String[] args) throws Exception {
         try (var quorate = Quorate.open(args.length == 0 ? "embedded:" : args[0])) {
+            quorate.lock("orders/42").run(lease -> System.out.println("Ships order 42 under token " + lease.token()));
+
+            var sent = new CountDownLatch(1);
+            quorate.startElection("reports", leadership -> {
+                while (!leadership.shouldStop()) { // Closing the client stops the task, and another process leads.
+                    System.out.println("Only the leader sends reports");
+                    sent.countDown();
+                    Thread.sleep(60_000);
+                }
+            });
+            sent.await();
+
+            quorate.circuitBreaker("bank").run(() -> System.out.println("Calls the bank, unless it keeps failing"));
+
             var pool = quorate.watchConfig("pool", Pool.class);
             System.out.println(pool.await(Duration.ofSeconds(10)).value()); // Pool[size=8]
             quorate.configPublisher("pool").publish(ConfigUpdate.create().set("size", "16"));
