@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * A circuit breaker that shares its trial calls with the other instances of an application.
  *
  * <p><b>Each instance has an ordinary breaker.</b> It opens when its own calls reach a
- * {@linkplain CircuitBreakerOptions.Builder#failureRateThreshold rate} or
+ * {@linkplain CircuitBreakerOptions.Builder#failureRateThreshold rate} or, if you set that option,
  * {@linkplain CircuitBreakerOptions.Builder#consecutiveFailureThreshold fail in a row}. After
  * {@link CircuitBreakerOptions#waitDurationInOpenState()}, a call begins a
  * {@linkplain CircuitBreakerOptions.Builder#permittedNumberOfCallsInHalfOpenState trial}, which closes the breaker or
