@@ -81,8 +81,9 @@ public final class ConfigEntries {
 
     /**
      * Returns the value of a key, or the default if the key is missing, and throws if the value is malformed. A dot and
-     * a slash in the key mean the same. The default may be null. To refuse a malformed value before it is published,
-     * read it in a {@linkplain ConfigWatcher.Builder#require rule} of the watcher.
+     * a slash in the key mean the same. All other characters must match, so {@code maxSize} does not find
+     * {@code max-size}. The default may be null. To refuse a malformed value before it is published, read it in a
+     * {@linkplain ConfigWatcher.Builder#require rule} of the watcher.
      *
      * @param type a type that a {@linkplain ConfigCodec#ofRecord record} reads from one text, such as an enum or a URI
      * @throws InvalidConfigException if the value does not have that type. It names the key, but not the value

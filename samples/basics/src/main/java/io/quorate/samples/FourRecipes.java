@@ -25,13 +25,13 @@ public class FourRecipes {
             quorate.circuitBreaker("bank").run(() -> System.out.println("Calls the bank, unless it keeps failing"));
 
             var pool = quorate.watchConfig("pool", Pool.class);
-            System.out.println(pool.await(Duration.ofSeconds(10)).value()); // Pool[size=8]
+            System.out.println(pool.await(Duration.ofSeconds(10)).value()); // Pool[size=8] at the first run
             quorate.configPublisher("pool").publish(ConfigUpdate.create().set("size", "16"));
             pool.await(snapshot -> snapshot.value().size() == 16, Duration.ofSeconds(10));
             System.out.println(pool.current().value()); // Pool[size=16]
             quorate.configPublisher("pool").publish(ConfigUpdate.create().set("size", "many"));
         } catch (ConfigRefusedException e) {
-            System.out.println(e.getMessage()); // size: the value is not an int
+            System.out.println(e.getMessage()); // nothing was published ... size: the value is not an int
         }
     }
 }
