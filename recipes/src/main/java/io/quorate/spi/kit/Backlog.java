@@ -12,10 +12,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,10 +43,7 @@ final class Backlog {
 
     private final Deque<Request> waiting = new ArrayDeque<>();
     private final List<Request> sent = new ArrayList<>();
-    private final List<ExchangeWatch> watches = new ArrayList<>();
-
-    /** The ranges that the store watches for this session. Each exchange sends only the difference. */
-    private Set<KeyRange> watchedInStore = Set.of();
+    private final ExchangeWatches watches = new ExchangeWatches();
 
     /** The number of the last exchange. The store recognizes a repeated exchange by it. */
     private long number;
@@ -100,6 +95,7 @@ final class Backlog {
     Exchange next() {
         List<Exchange.Write> writes = new ArrayList<>();
         List<Exchange.Read> reads = new ArrayList<>();
+        List<ExchangeWatch> added = new ArrayList<>();
         long bytes = 0;
         // The store reads after all writes, so a write that was issued after a read waits for the next exchange.
         while (!waiting.isEmpty()
@@ -117,23 +113,14 @@ final class Backlog {
             } else if (request instanceof Reading reading) {
                 reads.add(reading.read());
             } else if (request instanceof Loading loading) {
-                watches.add(loading.watch());
+                added.add(loading.watch());
                 reads.add(new Exchange.Read(
                         loading.watch().range(), loading.watch().scope() != Watch.Scope.QUEUE));
             }
         }
-        watches.removeIf(ExchangeWatch::isClosed);
-        Set<KeyRange> before = watchedInStore;
-        watchedInStore = watches.stream().map(ExchangeWatch::range).collect(Collectors.toSet());
+        ExchangeWatches.Difference ranges = watches.refresh(added);
         // The session sets the last argument, the maintenance flag, each time that it sends the exchange.
-        return new Exchange(
-                ++number,
-                seenRevision,
-                without(watchedInStore, before),
-                without(before, watchedInStore),
-                writes,
-                reads,
-                false);
+        return new Exchange(++number, seenRevision, ranges.watched(), ranges.unwatched(), writes, reads, false);
     }
 
     private static long valueBytes(Exchange.Write write) {
@@ -154,10 +141,6 @@ final class Backlog {
         return value == null ? 0 : value.size();
     }
 
-    private static Set<KeyRange> without(Set<KeyRange> all, Set<KeyRange> others) {
-        return all.stream().filter(range -> !others.contains(range)).collect(Collectors.toSet());
-    }
-
     /**
      * Delivers the batches of a reply and then its results, so that no result overtakes a watch.
      *
@@ -165,7 +148,7 @@ final class Backlog {
      */
     void deliver(Exchange.Reply reply, boolean gap) {
         seenRevision = reply.revision();
-        watches.forEach(watch -> watch.update(reply, gap));
+        watches.update(reply, gap);
         // The store has only renewed the session. The same exchange is sent again, so its requests stay in "sent".
         if (reply.postponed()) {
             return;
@@ -191,7 +174,7 @@ final class Backlog {
 
     /** Ends all watches and fails all requests. The outcome of a commit that was sent is unknown. */
     void end(QuorateException cause) {
-        watches.forEach(watch -> watch.end(cause));
+        watches.end(cause);
         for (Request request : sent) {
             boolean isCommit = request instanceof Writing writing && writing.write() instanceof Exchange.Write.Apply;
             fail(
@@ -202,7 +185,6 @@ final class Backlog {
                             : cause);
         }
         waiting.forEach(request -> fail(request, cause));
-        watches.clear();
         sent.clear();
         waiting.clear();
     }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 
 /**
@@ -37,8 +38,8 @@ final class ExchangeWatch implements Watch {
     /** The revision of the last change of each entry that the listener knows. */
     private final Map<Key, Long> known = new HashMap<>();
 
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private boolean isLoaded;
-    private volatile boolean isClosed;
 
     ExchangeWatch(Key key, Scope scope, WatchListener listener, Namespace namespace) {
         this.key = key;
@@ -59,7 +60,12 @@ final class ExchangeWatch implements Watch {
     }
 
     boolean isClosed() {
-        return isClosed;
+        return closed.isDone();
+    }
+
+    /** Runs an action once when this watch is closed, on any thread. */
+    void onClose(Runnable action) {
+        closed.thenRun(action);
     }
 
     /** Delivers the first batch. The keys are absolute. */
@@ -119,7 +125,7 @@ final class ExchangeWatch implements Watch {
 
     private void call(Runnable delivery) {
         try {
-            if (!isClosed) {
+            if (!isClosed()) {
                 delivery.run();
             }
         } catch (Throwable e) {
@@ -140,6 +146,6 @@ final class ExchangeWatch implements Watch {
     /** Stops the deliveries. The next exchange notifies the store. */
     @Override
     public void close() {
-        isClosed = true;
+        closed.complete(null);
     }
 }

@@ -95,10 +95,23 @@ public final class MemoryStore {
         }
 
         void changed(Key key, long revision) {
-            if (watched.stream().anyMatch(range -> range.contains(key))) {
+            if (isWatched(key)) {
                 changed.put(key, revision);
                 onNews.run();
             }
+        }
+
+        /** Looks up the ranges of the key and its ancestors, so the number of watches does not matter. */
+        private boolean isWatched(Key key) {
+            for (Key top = key; top != null; top = top.parent().orElse(null)) {
+                for (KeyRange.Depth depth : KeyRange.Depth.values()) {
+                    KeyRange range = new KeyRange(top, depth);
+                    if (watched.contains(range) && range.contains(key)) {
+                        return true;
+                    }
+                }
+            }
+            return false;
         }
 
         @Override
@@ -123,7 +136,7 @@ public final class MemoryStore {
             if (exchange.number() > lastNumber) {
                 lastNumber = exchange.number();
                 watched.addAll(exchange.watched());
-                watched.removeAll(exchange.unwatched());
+                exchange.unwatched().forEach(watched::remove);
                 lastResults = exchange.writes().stream()
                         .map(write -> tree.apply(write, id))
                         .toList();
