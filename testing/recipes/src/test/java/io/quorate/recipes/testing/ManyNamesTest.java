@@ -264,7 +264,6 @@ final class ManyNamesTest extends ModelClients {
             if (lastingEntries(use) > 0) {
                 countAndDeleteData(use, client, names);
             }
-            emptyAuditLog();
         }
         time().advance(IDLE);
 
@@ -292,12 +291,6 @@ final class ManyNamesTest extends ModelClients {
                 .as("%s: lasting entries", use.label())
                 .hasSize(FEW * lastingEntries(use));
         names.forEach(name -> await(delete(use, client, name)));
-    }
-
-    /** The 500 records of a full log would slow down each commit of the model. */
-    private void emptyAuditLog() {
-        Key records = AuditLog.ROOT.child("applications");
-        keys().stream().filter(key -> key.isChildOf(records)).forEach(fixture()::deleteRaw);
     }
 
     private static CompletableFuture<?> delete(RecipeUse use, Quorate client, String name) {
