@@ -19,6 +19,8 @@
          Others: -Djunit.of.applications=5.14.4. The samples use it on the version of the parent. -->
     <junit.of.applications>5.12.2</junit.of.applications>
     <junit.version>${junit.of.applications}</junit.version>
+    <!-- Only tests that ask for it run concurrently: the extension waits for seconds before it reports a leak. -->
+    <test.parallel>true</test.parallel>
   </properties>
 
   <dependencies>

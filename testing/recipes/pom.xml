@@ -50,6 +50,19 @@
 
   <profiles>
     <profile>
+      <!-- The simulations of this tier compute for minutes, so they use both JIT compilers. -->
+      <id>full</id>
+      <activation>
+        <property>
+          <name>env.QUORATE_TIER</name>
+          <value>full</value>
+        </property>
+      </activation>
+      <properties>
+        <test.jvm>-XX:+UseSerialGC</test.jvm>
+      </properties>
+    </profile>
+    <profile>
       <id>mutate</id>
       <activation>
         <property>

@@ -33,6 +33,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
@@ -91,6 +93,7 @@ class LifecyclesTest {
 
     @TestFactory
     @Full
+    @Execution(ExecutionMode.CONCURRENT)
     Stream<DynamicTest> eachCombinationWorksOrIsRefusedWithAdvice() throws IOException {
         return tests(cells().toList());
     }
