@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** One session holds as many locks as it may have other watches, with the limits that members really have. */
-@Gate
+@Full
 final class ManyLocksTest extends RecipeContract implements OnOneMember {
 
     private static final int LOCKS = 10_000;

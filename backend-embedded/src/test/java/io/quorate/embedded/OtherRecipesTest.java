@@ -1,7 +1,7 @@
 package io.quorate.embedded;
 
 import io.quorate.suite.testing.OtherRecipes;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 
-@Gate
+@Full
 final class OtherRecipesTest extends OtherRecipes implements OnThreeMembers {}

@@ -12,6 +12,7 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.TcpProxy;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import java.io.IOException;
@@ -86,6 +87,7 @@ final class FailoverTest extends ServerTest {
     }
 
     @Test
+    @Full
     void tokensRiseIfASecondPromotionLosesTheFirstEpoch() throws Exception {
         client("first").close();
         PostgresServer second = own(server.startStandby());
@@ -204,6 +206,7 @@ final class FailoverTest extends ServerTest {
     }
 
     @Test
+    @Full
     void tokensRiseIfOneCopyIsRestoredTwice() throws Exception {
         client("first").close();
         List<PostgresServer> copies = List.of(own(server.copy()), own(server.copy()));

@@ -1,7 +1,7 @@
 package io.quorate.remote;
 
 import io.quorate.suite.testing.CallerThreadsContract;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 
-@Gate
+@Full
 final class CallerThreadsTest extends CallerThreadsContract implements OnSingleServer {}

@@ -10,7 +10,6 @@ import io.quorate.cli.process.GuardedProcessTest;
 import io.quorate.lease.LockLease;
 import io.quorate.support.FreePorts;
 import io.quorate.support.Full;
-import io.quorate.support.Gate;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
@@ -34,7 +33,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the command as shell scripts do: in processes of its own, on a ZooKeeper server. */
-@Gate
+@Full
 final class QuorateProcessTest {
 
     @SuppressWarnings("NullAway.Init")
@@ -151,7 +150,6 @@ final class QuorateProcessTest {
         commandDiesAfter("KILL");
     }
 
-    @Full
     @Test
     void commandDiesIfQuorateIsFrozen() throws Exception {
         commandDiesAfter("STOP");
@@ -177,7 +175,6 @@ final class QuorateProcessTest {
     }
 
     /** The program {@code script} provides the terminal, and {@code env} undoes what a background job ignores. */
-    @Full
     @Test
     void commandGetsEachSignalOnceUnderATerminal() throws Exception {
         assumeTrue(script("script -qec true /dev/null </dev/null").waitFor() == 0, "script of util-linux is missing");
@@ -296,7 +293,6 @@ final class QuorateProcessTest {
         }
     }
 
-    @Full
     @Test
     void threeServersWithTheSameSettingsSurviveAFailure() throws Exception {
         assumeTrue(OS.LINUX.isCurrentOs(), "needs several loopback addresses");

@@ -7,7 +7,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.lease.LockLease;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import io.quorate.support.postgres.PostgresServer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.RestClient;
 
 /** Sends HTTP requests to two instances on one PostgreSQL database. Each pool has ten connections. */
-@Gate
+@Full
 final class TwoClinicsTest {
 
     private static final Duration MAX_WAIT = Duration.ofSeconds(50);

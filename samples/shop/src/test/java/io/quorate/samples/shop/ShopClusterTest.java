@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.support.Full;
-import io.quorate.support.Gate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Ends the leading instance with SIGTERM while it handles a request under a lock. */
-@Gate
+@Full
 final class ShopClusterTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -81,7 +80,6 @@ final class ShopClusterTest {
     }
 
     @Test
-    @Full
     void memberOfAQuorumHandsOverBeforeItsLastRequestEnds() throws Exception {
         try (ShopCluster cluster = ShopCluster.onItsOwnQuorum(3, output::add, bankProperty())) {
             endLeaderDuringRequest(cluster);

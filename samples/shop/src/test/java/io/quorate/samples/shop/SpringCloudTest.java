@@ -14,7 +14,7 @@ import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Rollout;
 import io.quorate.spring.ConfigHealthCheck;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.time.Duration;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.web.client.RestClient;
 
 /** Runs two instances with real web servers in this process. The full tier repeats it on the oldest Spring Boot. */
-@Gate
+@Full
 final class SpringCloudTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -17,7 +17,6 @@ import io.quorate.spi.SessionState;
 import io.quorate.spring.Locked;
 import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import io.quorate.support.Full;
-import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import io.quorate.testing.junit.EveryFault;
 import io.quorate.testing.junit.Fault;
@@ -58,7 +57,7 @@ import org.springframework.transaction.annotation.Transactional;
         properties = "quorate.postgres.schema=locks")
 @AutoConfigureQuorate
 @DirtiesContext
-@Gate
+@Full
 final class PostgresTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -156,7 +155,6 @@ final class PostgresTest {
         }
     }
 
-    @Full
     @EveryFault
     void fenceHoldsAtEveryStep(Sweep sweep) {
         JdbcTemplate jdbc = new JdbcTemplate(SERVER.dataSource());

@@ -379,7 +379,7 @@ public final class AsyncMethodsTest {
     }
 
     @Test
-    @Gate
+    @Full
     void scheduledWorkLastsUntilTheShutdownCancelsIt() {
         Schedules schedules;
         try (AnnotationConfigApplicationContext scheduled = start(Schedules.class)) {

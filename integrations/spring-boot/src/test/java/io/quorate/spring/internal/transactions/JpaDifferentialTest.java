@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.spring.Locked;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import io.quorate.support.Seeds;
 import io.quorate.support.postgres.PostgresServer;
 import jakarta.persistence.EntityManagerFactory;
@@ -30,7 +30,7 @@ import org.springframework.transaction.annotation.Transactional;
  *
  * <p>{@code -Drequests=10000} sets the number of requests, and {@code QUORATE_SEED} the first seed.
  */
-@Gate
+@Full
 final class JpaDifferentialTest {
 
     static class Control {
