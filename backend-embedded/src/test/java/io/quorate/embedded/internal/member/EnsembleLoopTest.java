@@ -21,7 +21,7 @@ final class EnsembleLoopTest {
     private static final String NAME = "loop-test";
 
     /** Work that a test makes. It counts how often the loop's thread looks for it. */
-    private static final class Counted implements EnsembleLoop.Work {
+    private final class Counted implements EnsembleLoop.Work {
         final AtomicInteger pieces = new AtomicInteger();
         final AtomicInteger done = new AtomicInteger();
         final AtomicInteger looksOfThread = new AtomicInteger();
@@ -57,7 +57,7 @@ final class EnsembleLoopTest {
         @Override
         public long nanosToTimer() {
             long at = timerAt.get();
-            return at == Long.MAX_VALUE ? at : at - System.nanoTime();
+            return at == Long.MAX_VALUE ? at : at - nanos();
         }
 
         @Override
@@ -106,7 +106,8 @@ final class EnsembleLoopTest {
 
     @Test
     void helperDoesTheWorkWithoutTheThreadThoughATimerIsNear() {
-        work.timerAt.set(System.nanoTime() + TimeUnit.SECONDS.toNanos(90));
+        stoppedAt.set(System.nanoTime());
+        work.timerAt.set(nanos() + TimeUnit.SECONDS.toNanos(90));
         startAndAwaitSleep();
         int looks = work.looksOfThread.get();
 
@@ -222,6 +223,7 @@ final class EnsembleLoopTest {
             }
         };
 
+        stoppedAt.set(System.nanoTime());
         loop.promiseHelp();
         work.pieces.set(1);
         loop.wakeUp();
