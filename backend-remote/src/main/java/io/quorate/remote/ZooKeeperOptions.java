@@ -381,7 +381,8 @@ public final class ZooKeeperOptions {
 
         /**
          * Sets the time for which opening and closing a session wait for a server. Positive; 10 seconds by default, and
-         * 20 if the Curator builder has its own {@code zookeeperFactory}.
+         * 20 if the Curator builder has its own {@code zookeeperFactory}. A closing session waits a quarter of this
+         * time for its operations in flight, and then fails the remaining ones.
          */
         public Builder connectionTimeout(Duration value) {
             this.connectionTimeout = value;

@@ -49,8 +49,11 @@ public class ZooKeeperFixture extends RealTimeFixture {
     /** Of tests that cut sessions off. It is long enough to reconnect on a busy machine. */
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(4);
 
-    /** The time that tests wait for a service that is down. */
-    private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(5);
+    /**
+     * The time that tests wait for a service that is down. A closing session gives a quarter of it to its operations in
+     * flight, which must be enough on a busy machine.
+     */
+    private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(20);
 
     /** The threads of embedded ensembles, which may serve other tests too. */
     private static final List<String> OF_ENSEMBLES =
@@ -153,14 +156,14 @@ public class ZooKeeperFixture extends RealTimeFixture {
     }
 
     private ZooKeeperBackend make() {
-        ZooKeeperBackend made =
-                ZooKeeperBackend.create(settings.apply(ZooKeeperOptions.builder(servers.connectString()))
-                        .namespace(backendNamespace)
-                        .connectionTimeout(CONNECTION_TIMEOUT)
-                        .minSessionTimeout(minSessionTimeout)
-                        .maxSessionTimeout(Duration.ofSeconds(60))
-                        .curator(this::curator)
-                        .build());
+        ZooKeeperOptions.Builder defaults =
+                ZooKeeperOptions.builder(servers.connectString()).connectionTimeout(CONNECTION_TIMEOUT);
+        ZooKeeperBackend made = ZooKeeperBackend.create(settings.apply(defaults)
+                .namespace(backendNamespace)
+                .minSessionTimeout(minSessionTimeout)
+                .maxSessionTimeout(Duration.ofSeconds(60))
+                .curator(this::curator)
+                .build());
         backends.add(made);
         return made;
     }

@@ -1,6 +1,7 @@
 package io.quorate.remote;
 
 import static io.quorate.remote.ZooKeeperSessionTest.await;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +19,7 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.support.Gate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +100,31 @@ final class ZooKeeperLimitsTest {
         assertThatThrownBy(() -> fixture.await(create(session, Key.of("again"), 1_200_000)))
                 .isInstanceOf(TooLargeException.class);
         assertThat(states).as("changes of the connection").isEmpty();
+    }
+
+    @Test
+    void closeFailsTheWritesThatItHasNoTimeFor() {
+        Session session = open(options -> options.connectionTimeout(Duration.ofSeconds(5)));
+        await(create(session, KEY, 0));
+        fixture.proxy(session).delay(Duration.ofMillis(50));
+        List<CompletableFuture<CommitResult>> writes = new ArrayList<>();
+        for (int bytes = 1; bytes <= 100; bytes++) {
+            writes.add(session.commit(Commit.builder().update(KEY, value(bytes)).build()));
+            // The next write waits for the reply to this read.
+            session.get(KEY, Read.LATEST);
+        }
+
+        fixture.await(session.closeAsync());
+
+        Session reader = await(fixture.backend().open(fixture.options("reader")));
+        int stored = requireNonNull(
+                        await(reader.get(KEY, Read.LATEST)).orElseThrow().value())
+                .size();
+        assertThat(writes).allMatch(CompletableFuture::isDone);
+        assertThat(writes.subList(stored, writes.size()))
+                .as("the writes that are not stored")
+                .isNotEmpty()
+                .allMatch(CompletableFuture::isCompletedExceptionally);
     }
 
     @Test

@@ -300,7 +300,12 @@ interface SessionContract extends ContractWorld {
         assertThat(inFlight).allSatisfy(operation -> assertThat(operation).isDone());
         assertThat(completions).hasValue(inFlight.size());
         Session other = open("other");
-        assertThat(text(other, A)).isEqualTo("v19");
+        long failed = inFlight.stream()
+                .filter(CompletableFuture::isCompletedExceptionally)
+                .count();
+        assertThat(text(other, A))
+                .as("the stored value, after %d operations have failed", failed)
+                .isEqualTo("v19");
         assertThat(countChildren(other, QUEUE)).isZero();
     }
 
