@@ -8,7 +8,7 @@ import io.quorate.config.DataSize;
 import io.quorate.config.DefaultValue;
 import io.quorate.config.InvalidConfigException;
 import io.quorate.config.Secret;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import io.quorate.support.Seeds;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>One difference is intended: a refusal names an unknown key as it was spelled.
  */
-@Gate
+@Full
 final class KeysAndDocumentsTest {
 
     enum Mode {

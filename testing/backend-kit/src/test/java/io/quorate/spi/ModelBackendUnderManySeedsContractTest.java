@@ -3,7 +3,7 @@ package io.quorate.spi;
 import io.quorate.spi.testing.BackendContract;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import io.quorate.support.Seeds;
 import java.time.Duration;
 import java.util.stream.LongStream;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The model keeps the contract whatever the interleaving. */
 @ParameterizedClass(name = "seed {0}")
 @MethodSource("seeds")
-@Gate
+@Full
 class ModelBackendUnderManySeedsContractTest extends BackendContract {
 
     private static final Duration JITTER = Duration.ofMillis(15);

@@ -17,7 +17,7 @@ import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Ticket;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.lang.ref.WeakReference;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Callers that give up, again and again, leave nothing in the client's memory that grows with their number. */
-@Gate
+@Full
 final class GivenUpTest {
 
     private static final Key QUEUE = Key.of("/locks/orders");

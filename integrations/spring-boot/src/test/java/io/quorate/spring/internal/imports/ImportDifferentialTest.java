@@ -7,7 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.internal.PlainText;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import io.quorate.support.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,7 +84,7 @@ import org.springframework.util.ClassUtils;
  *       change. Its source is not the context. A revision that changes no key causes no refresh.
  * </ul>
  */
-@Gate
+@Full
 final class ImportDifferentialTest extends EarlyImportFixture {
 
     private static final String IMPORT =
