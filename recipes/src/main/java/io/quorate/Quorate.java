@@ -407,8 +407,9 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * Closes the client as {@link #closeAsync()} does and waits for its threads to end: for the tasks of elections as
      * long as their {@linkplain LeaderElection.Builder#closeTimeout close timeout}, for registrations as long as their
      * drain time, and for anything else that still runs until the operation timeout is over. It interrupts the tasks of
-     * {@link Acquirable#run}, and releases their locks after them. It also waits for the locks that other running
-     * threads have acquired; a lease from {@code acquire} is lost first, which tells its holder to stop.
+     * {@link Acquirable#run}, and releases their locks after them. It also waits up to half of the operation timeout
+     * for the locks that other running threads have acquired; a lease from {@code acquire} is lost first, which tells
+     * its holder to stop.
      *
      * <p>Callable from any thread; from a callback, a task or an event loop it does not wait. With the backend down it
      * returns after the connection timeout at most; the backend then frees what was held when the session expires

@@ -144,7 +144,7 @@ public final class PostgresFence {
             throw new IllegalArgumentException("the connection is in auto-commit mode, so there is no transaction to"
                     + " protect; call setAutoCommit(false) first");
         }
-        if (session == null || backend == null || !lease.isHeld()) {
+        if (session == null || backend == null || lease.remaining().isZero()) {
             lease.ensureHeld();
             throw lost(lease);
         }

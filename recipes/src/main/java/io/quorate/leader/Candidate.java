@@ -58,8 +58,8 @@ public interface Candidate extends CompetingRecipe {
 
     /**
      * Registers a listener for each term of this candidate: for the present one, if there is one, and for each later
-     * one. To learn of the end of a term, register on the {@link Leadership}: {@link Leadership#onStop} or
-     * {@link Leadership#onLost}.
+     * one. To learn of the end of a term, use {@link Leadership#onStop}, which runs however the term ends. It
+     * corresponds to {@code notLeader} of Curator.
      *
      * <p>The client's callback executor runs the listeners of a candidate and of its terms, one call at a time. The
      * state has changed before each call, and may have changed again since. The calls for a term come before those for

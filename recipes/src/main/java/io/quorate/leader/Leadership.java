@@ -19,7 +19,10 @@ public interface Leadership extends Lease {
         return token();
     }
 
-    /** Returns whether the work under this leadership should end: the term is over, or in an election about to be. */
+    /**
+     * Returns whether the work under this leadership should end: the term is over, or in an election about to be. In a
+     * leader-only method of Spring, it is also true once the application shuts down.
+     */
     boolean shouldStop();
 
     /**

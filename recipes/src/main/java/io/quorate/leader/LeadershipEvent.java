@@ -31,7 +31,8 @@ public sealed interface LeadershipEvent extends QuorateListener.Event {
      * A candidate no longer leads.
      *
      * @param held the length of the term
-     * @param cause {@link LossCause#RELEASED} if the candidate stepped down
+     * @param cause {@link LossCause#RELEASED} if the candidate stepped down or was closed, or its task ended by itself.
+     *     A task that had to stop because the lease was about to expire ends with {@link LossCause#DEADLINE_PASSED}
      */
     record Ended(String family, long term, Duration held, LossCause cause) implements LeadershipEvent {
         @Override

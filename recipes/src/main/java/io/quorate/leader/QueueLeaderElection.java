@@ -98,6 +98,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         volatile @Nullable Throwable failure;
         boolean hasSteppedDownEarly;
         boolean isStopping;
+        boolean isStoppedByDeadline;
         boolean isOverdue;
         boolean isTermOver;
         boolean isTaskOver;
@@ -222,6 +223,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     private void stopInTime(Run run) {
         Duration left = run.term.remaining().minus(stopGrace());
         if (left.isNegative() || left.isZero()) {
+            run.isStoppedByDeadline = true;
             stop(run);
         } else {
             termTimer.set(left, () -> stopInTime(run));
@@ -306,6 +308,10 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         run.failure = failure;
         termTimer.cancel();
         run.term.stop();
+        if (run.isStoppedByDeadline) {
+            // Not earlier: the task may use its lease during the stop grace.
+            run.term.expire();
+        }
         // The serial executor learns of the end of the term next, unless that came first.
         run.term.release();
         finishIfOver(run);

@@ -60,6 +60,11 @@ final class Term extends ForwardingLease implements Leadership {
         }
     }
 
+    /** Ends the term as lost, unless it has ended. The ticket stays until {@link #release()}. */
+    void expire() {
+        ownership.lose(LossCause.DEADLINE_PASSED);
+    }
+
     /** Releases the leadership. The future completes when the ticket is gone. */
     CompletableFuture<Void> release() {
         return ownership.closeAsync();

@@ -159,8 +159,10 @@ public interface Acquirable<L extends LockLease> {
      * has not begun then never does. A stage with a {@code cancel} method of its own, such as that of Reactor's
      * {@code toFuture()}, is cancelled. Cancelling a plain {@link CompletableFuture} would not stop its work, so it
      * keeps the lease until it completes. The loss of the lease fails the result at once, and stops the task in the
-     * same way; a plain future is cancelled only once the lock is gone. A closing client stops the task too, and waits
-     * for it as for the task of {@link #run}.
+     * same way; it also cancels a future that had a dependent when the task returned it, such as Kotlin's {@code future
+     * { }}. Work behind {@code orTimeout} then continues without the lock. Any other plain future is cancelled only
+     * once the lock is gone, so its work should check the lease. A closing client stops the task too, and waits for it
+     * as for the task of {@link #run}.
      *
      * @param atMost how long to wait for the lease, as for {@link #acquire(Duration)}
      * @return the outcome of the task, or a failure as {@link #run} throws it. After the task, it waits up to a second

@@ -51,6 +51,9 @@ final class Acquisition<T> {
     /** How long a lost lease keeps its ticket before a warning. Its work needs some time to stop. */
     private static final Duration OPEN_LEASE_WARNING = Duration.ofSeconds(10);
 
+    /** How long a lost lease keeps its ticket after {@code isHeld()} has returned false to the acquiring thread. */
+    private static final Duration RELEASE_AFTER_SEEN_LOSS = Duration.ofSeconds(10);
+
     private final RecipeContext context;
     private final TicketSpec spec;
     private final boolean isTry;
@@ -74,6 +77,9 @@ final class Acquisition<T> {
 
     /** Whether a lease that {@link #caller} has acquired is ahead. */
     private volatile boolean isBehindOwnLease;
+
+    /** Whether {@link #caller} has learned from {@code isHeld()} that its lease has ended. Confined to that thread. */
+    private boolean isLossSeen;
 
     /**
      * Creates an attempt; {@link #begin()} makes it.
@@ -450,7 +456,7 @@ final class Acquisition<T> {
                         OPEN_LEASE_WARNING,
                         () -> log.warn(
                                 "The lease of {} under token {} is still open {} after its loss, and keeps others waiting;"
-                                        + " end its task or close it, or run 'quorate evict'",
+                                        + " close it when its task has ended, or run 'quorate evict' if the task hangs",
                                 spec.description(),
                                 ticket.revision(),
                                 Durations.format(OPEN_LEASE_WARNING)));
@@ -505,6 +511,7 @@ final class Acquisition<T> {
                 return;
             }
             keepClientOpen(all);
+            all.forEach(each -> each.onLossSeen = () -> releaseAfterSeenLoss(all));
             T grant = toResult.apply(Optional.of(all));
             delivered = true;
             if (!result.complete(grant)) {
@@ -525,9 +532,30 @@ final class Acquisition<T> {
         }
     }
 
+    /** Frees the lock of a holder that closes its lease only if it is held, as users of Curator often do. */
+    private void releaseAfterSeenLoss(List<Ownership> all) {
+        if (isLossSeen) {
+            return;
+        }
+        isLossSeen = true;
+        CompletableFuture<Void> vacated = Ownership.whenVacated(all);
+        if (!vacated.isDone()) {
+            Subscription timer = context.schedule(RELEASE_AFTER_SEEN_LOSS, () -> {
+                log.warn(
+                        "Releasing {} under token {}, because isHeld() returned false {} ago and the lease is still"
+                                + " open; close a lease even if it is lost",
+                        spec.description(),
+                        all.get(0).token(),
+                        Durations.format(RELEASE_AFTER_SEEN_LOSS));
+                all.forEach(Ownership::closeAsync);
+            });
+            vacated.thenRun(timer::close);
+        }
+    }
+
     private static boolean areHeld(List<Ownership> all) {
         for (Ownership each : all) {
-            if (!each.isHeld()) {
+            if (!each.isProven()) {
                 return false;
             }
         }

@@ -95,28 +95,29 @@ public final class AsyncRun<T extends @Nullable Object> {
             end(null, UserCode.readable(e));
             return;
         }
+        Runnable stop = stopperOf(stage, lease);
         CompletableFuture<Subscription> loss = new CompletableFuture<>();
         UserCode.<T>stage(() -> stage).whenComplete((value, failure) -> {
             loss.thenAccept(Subscription::close);
             cancellation.thenRun(() -> end(value, failure == null ? null : Failures.cause(failure)));
         });
-        loss.complete(lease.onLost(cause -> failIfLost(stage)));
+        loss.complete(lease.onLost(cause -> failIfLost(stop)));
         // A client that was closed during the call of the task runs no more callbacks.
-        failIfLost(stage);
+        failIfLost(stop);
         CompletableFuture.anyOf(result, closing).whenComplete((value, failure) -> {
             cancellation = new CompletableFuture<>();
-            stop(stage, lease);
+            stop.run();
             cancellation.complete(true);
         });
     }
 
-    private void failIfLost(CompletionStage<T> stage) {
+    private void failIfLost(Runnable stop) {
         OwnershipLostException lost = lossOf(lease, null);
         if (lost != null) {
-            stop(stage, lease);
+            stop.run();
             result.completeExceptionally(lost);
             ForwardingLease.whenVacated(lease).thenRun(() -> {
-                CallbackExecutor.complete(context.callbackExecutor()::executeNow, () -> stop(stage, lease));
+                CallbackExecutor.complete(context.callbackExecutor()::executeNow, stop);
                 running.close();
             });
         }
@@ -150,22 +151,44 @@ public final class AsyncRun<T extends @Nullable Object> {
     }
 
     /**
-     * Cancels a stage if that stops its work, or if its lease no longer keeps other clients out. A plain
-     * {@link CompletableFuture} would only appear to have ended, and the next holder would work beside it. Never
-     * throws.
+     * Returns an action that cancels a task's stage if that stops its work, or if its lease no longer keeps other
+     * clients out. A plain {@link CompletableFuture} would only appear to have ended, and the next holder would work
+     * beside it. The action never throws, and may run several times.
+     *
+     * <p>Call this method before you add a dependent to the stage. A future that has one already may stop its work
+     * through it, as Kotlin's {@code future { }} does. That is only a guess, so the action cancels such a future only
+     * when the lease is lost.
      */
-    public static void stop(CompletionStage<?> stage, Lease lease) {
-        try {
-            if (stage instanceof Future<?> future && !future.isDone() && (hasOwnCancel(future) || isVacated(lease))) {
-                future.cancel(true);
+    public static Runnable stopperOf(CompletionStage<?> stage, Lease lease) {
+        if (!(stage instanceof Future<?> future)) {
+            return () -> {};
+        }
+        boolean hadDependent = hasDependent(future);
+        return () -> {
+            try {
+                if (!future.isDone()
+                        && (hasOwnCancel(future)
+                                || isVacated(lease)
+                                || (hadDependent && lease.state() == Lease.State.LOST))) {
+                    future.cancel(true);
+                }
+            } catch (Throwable e) {
+                log.debug("The task under {} cannot be cancelled, and runs to its end", lease, e);
             }
-        } catch (Throwable e) {
-            log.debug("The task under {} cannot be cancelled, and runs to its end", lease, e);
+        };
+    }
+
+    private static boolean hasDependent(Future<?> future) {
+        try {
+            return future instanceof CompletableFuture<?> completable && completable.getNumberOfDependents() > 0;
+        } catch (RuntimeException e) {
+            // A minimal stage refuses the question, and a cancellation too.
+            return false;
         }
     }
 
     private static boolean isVacated(Lease lease) {
-        return !lease.isHeld() && ForwardingLease.whenVacated(lease).isDone();
+        return lease.remaining().isZero() && ForwardingLease.whenVacated(lease).isDone();
     }
 
     private static boolean hasOwnCancel(Future<?> future) {

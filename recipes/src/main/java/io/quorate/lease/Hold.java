@@ -181,7 +181,7 @@ final class Hold extends ForwardingLease implements TicketLease {
     /** Ends this hold, and returns whether it was the last one. */
     private boolean end() {
         if (isClosed.compareAndSet(false, true)) {
-            if (ownership.isHeld()) {
+            if (ownership.isProven()) {
                 isReleased = true;
                 callbacks.forEach(Subscription::close);
             }

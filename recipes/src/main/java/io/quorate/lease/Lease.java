@@ -13,7 +13,8 @@ import java.util.function.Consumer;
  * and none of them waits.
  *
  * <p>A loss tells the work to stop. Another client gets the lock only when that work has ended, the session is gone, or
- * an operator evicts the holder. A leader latch and a task queue hand over at once.
+ * an operator evicts the holder. A leader latch and a task queue hand over at once, and {@link #isHeld()} names another
+ * exception.
  *
  * <p>Validity does not depend on a thread, a timer or a connection flag. {@link #isHeld()} compares the clock with a
  * <i>proven</i> deadline, which each confirmed renewal of the session extends: until then, the backend cannot have
@@ -35,6 +36,10 @@ public interface Lease {
      *
      * <p>It says nothing about the next moment. Put writes that a stale holder must not make into a commit with the
      * {@link #guard()}, or into a database transaction that checks the lease or its {@link #token()}.
+     *
+     * <p>If a lease from {@code acquire} or {@code tryAcquire} returns false to the thread that acquired it, that
+     * thread has 10 seconds to end its work. The client then releases the lock, even if the lease was not closed. No
+     * other method has this effect.
      */
     boolean isHeld();
 

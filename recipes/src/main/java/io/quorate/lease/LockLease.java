@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 public interface LockLease extends Lease, AutoCloseable {
 
     /**
-     * Releases the lock. Idempotent. Close a lost lease too: it keeps other clients out while its session lives.
-     * Closing never affects the lease of a later holder.
+     * Releases the lock. Idempotent. Close a lost lease too: it keeps other clients out while its session lives, or for
+     * 10 seconds after {@link #isHeld()} has returned false to the acquiring thread. Closing never affects the lease of
+     * a later holder.
      *
      * <p>The lease has ended when this returns. The future completes once the next waiter can have the lock; it never
      * fails. The client repeats the removal until the backend confirms it or the session ends, which frees the lock as

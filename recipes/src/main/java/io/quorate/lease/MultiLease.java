@@ -93,7 +93,7 @@ final class MultiLease extends ForwardingLease implements LockLease {
         // Each part has an executor of its own, but the user receives one call at a time.
         SerialExecutor shared = new SerialExecutor(description(), Runnable::run);
         Consumer<LockLease.RevocationRequest> whileHeld = request -> shared.execute(() -> {
-            if (isHeld()) {
+            if (!remaining().isZero()) {
                 callback.accept(request);
             }
         });

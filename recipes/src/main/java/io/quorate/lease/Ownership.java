@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>This class has the rule for the end of each hold.</b> The loss of the lease only asks the work to stop. The
  * ticket keeps all other clients out until the holder closes the lease, its session ends, or an operator deletes it.
+ * There is one exception, for {@code if (lease.isHeld()) lease.close()}: see {@link #onLossSeen}.
  *
  * <p>Any thread may call the public methods. The thread that first observes the end, such as a deadline that has passed
  * or a deleted entry, sets its cause by one compare-and-set. It then submits the callbacks to the callback executor.
@@ -68,7 +69,7 @@ final class Ownership implements TicketLease {
     /** See {@link #whenVacated()}. */
     private final CompletableFuture<Void> vacated = new CompletableFuture<>();
 
-    /** Whether a {@link Hold} ties this lease to a call, which closes it when it returns. */
+    /** Whether this lease belongs to a call, which closes it when it returns. */
     volatile boolean endsWithCall;
 
     /** Completes when the backend has confirmed that the ticket is gone. */
@@ -83,9 +84,14 @@ final class Ownership implements TicketLease {
     /** Runs when the ticket is removed; touched on the event loop only. */
     private Runnable onRemoved = () -> {};
 
-    /** The thread that has acquired a lock by a blocking call, for diagnosis only; touched on the event loop only. */
-    @Nullable
-    Thread acquirer;
+    /** The thread that has acquired a lock by a blocking call. */
+    volatile @Nullable Thread acquirer;
+
+    /**
+     * Runs whenever {@link #isHeld()} returns false to the {@link #acquirer} of a lease that the user must close. Such
+     * a holder may conclude that there is nothing left to close.
+     */
+    volatile Runnable onLossSeen = () -> {};
 
     /** Whether the log says that {@link #acquirer} waits for this lease; touched on the event loop only. */
     boolean hasWarned;
@@ -151,7 +157,7 @@ final class Ownership implements TicketLease {
 
     @Override
     public Lease.State state() {
-        if (isHeld()) {
+        if (isProven()) {
             return isSuspended ? Lease.State.SUSPENDED : Lease.State.HELD;
         }
         return end.get() == LossCause.RELEASED ? Lease.State.RELEASED : Lease.State.LOST;
@@ -159,6 +165,17 @@ final class Ownership implements TicketLease {
 
     @Override
     public boolean isHeld() {
+        if (isProven()) {
+            return true;
+        }
+        if (!endsWithCall && Thread.currentThread().equals(acquirer)) {
+            onLossSeen.run();
+        }
+        return false;
+    }
+
+    /** Answers as {@link #isHeld()} does, for Quorate's own checks, from which the holder learns nothing. */
+    boolean isProven() {
         if (end.get() != null) {
             return false;
         }
@@ -180,7 +197,7 @@ final class Ownership implements TicketLease {
 
     @Override
     public void ensureHeld() {
-        if (!isHeld()) {
+        if (!isProven()) {
             throw lostException();
         }
     }
@@ -204,7 +221,7 @@ final class Ownership implements TicketLease {
 
     @Override
     public Duration remaining() {
-        return isHeld() ? Duration.ofNanos(Math.max(0, provenNanos())) : Duration.ZERO;
+        return isProven() ? Duration.ofNanos(Math.max(0, provenNanos())) : Duration.ZERO;
     }
 
     @Override
@@ -249,7 +266,7 @@ final class Ownership implements TicketLease {
         requireNonNull(callback, "callback");
         Revocation.HolderWatch watch = new Revocation.HolderWatch(session, ticket, executor, request -> {
             // The event loop closes the watch only some time after the lease has ended.
-            if (lease.isHeld()) {
+            if (!lease.remaining().isZero()) {
                 callback.accept(request);
             }
         });
@@ -323,15 +340,22 @@ final class Ownership implements TicketLease {
 
     private void end(LossCause cause, boolean vacates) {
         boolean isFirst = end.compareAndSet(null, cause);
-        if (vacates && keepsTicket.getAndSet(false)) {
+        boolean isVacated = vacates && keepsTicket.getAndSet(false);
+        if (isVacated) {
             removeTicket();
-            vacated.complete(null);
         }
-        if (isFirst) {
-            if (cause != LossCause.RELEASED) {
+        try {
+            // The event comes first. The next two steps may close the client, or release the rest of a multi-lock.
+            if (isFirst) {
+                onEnd.accept(cause);
+            }
+        } finally {
+            if (isVacated) {
+                vacated.complete(null);
+            }
+            if (isFirst && cause != LossCause.RELEASED) {
                 loss.complete(cause);
             }
-            onEnd.accept(cause);
         }
     }
 
@@ -380,7 +404,7 @@ final class Ownership implements TicketLease {
     }
 
     private void awaitDeadline() {
-        if (!isHeld()) {
+        if (!isProven()) {
             return;
         }
         try {
@@ -413,7 +437,7 @@ final class Ownership implements TicketLease {
     }
 
     private OwnershipLostException lostException() {
-        // isHeld() has returned false, so it has set the cause.
+        // isProven() has returned false, so it has set the cause.
         return lostBy(lossCause().orElseThrow());
     }
 

@@ -78,7 +78,11 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
             throws E, InterruptedException {
         requireNonNull(task, "task");
         if (!spec.isReentrant()) {
-            return new BlockingRun(context).call(acquire(atMost), task);
+            Acquisition<Optional<L>> acquisition = timed(spec, requireNonNull(atMost, "atMost"), granted -> {
+                granted.forEach(each -> each.endsWithCall = true);
+                return toLease.apply(granted);
+            });
+            return new BlockingRun(context).call(await(acquisition, atMost, LockLease::closeAsync), task);
         }
         List<Hold> holds = hold(atMost);
         try {

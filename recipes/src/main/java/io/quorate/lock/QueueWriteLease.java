@@ -175,7 +175,7 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
     }
 
     private boolean isLostInDowngrade() {
-        return !ticket.isHeld() && !hasBecomeReader();
+        return ticket.remaining().isZero() && !hasBecomeReader();
     }
 
     private OwnershipLostException lost() {

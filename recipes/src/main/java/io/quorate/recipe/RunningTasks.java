@@ -25,7 +25,8 @@ import org.slf4j.Logger;
  *
  * <p>The work under a lease that a thread has acquired has ended when that lease is closed. The client asks these
  * holders to stop last, because the tasks may need their leases. It waits neither for the thread that closes it nor for
- * a thread that has ended: such a lease is meant to last as long as the client.
+ * a thread that has ended: such a lease is meant to last as long as the client. Other leases may be meant so too, and
+ * Docker kills a process after 10 seconds. The client therefore waits for leases only half of the operation timeout.
  *
  * <p>This happens in the {@linkplain RecipeContext#onCloseLast second phase} of closing, because a job may use locks
  * while it finishes in the first phase.
@@ -120,16 +121,18 @@ public final class RunningTasks {
         });
         continueClosing();
         if (!stopped.isDone()) {
-            Duration timeout = context.operationTimeout();
-            Subscription timer = context.schedule(timeout, () -> abandonAll(timeout));
-            stopped.thenRun(timer::close);
+            abandonAfter(context.operationTimeout(), "the operationTimeout");
             running.forEach(task -> task.stop.run());
         }
         return stopped;
     }
 
     private void continueClosing() {
-        locked(this::holdersToStop).forEach(holder -> holder.stop.run());
+        List<Task> holders = locked(this::holdersToStop);
+        if (!holders.isEmpty()) {
+            abandonAfter(context.operationTimeout().dividedBy(2), "half of the operationTimeout");
+            holders.forEach(holder -> holder.stop.run());
+        }
         if (locked(() -> awaitsLeases && leases.isEmpty())) {
             stopped.complete(null);
         }
@@ -144,16 +147,21 @@ public final class RunningTasks {
         return List.copyOf(leases);
     }
 
-    private void abandonAll(Duration timeout) {
+    private void abandonAfter(Duration timeout, String limit) {
+        Subscription timer = context.schedule(timeout, () -> abandonAll(limit));
+        stopped.thenRun(timer::close);
+    }
+
+    private void abandonAll(String limit) {
         List<Task> late = locked(() -> Stream.concat(
                         tasks.stream(), leases.stream().filter(holder -> !isOn(holder.thread, tasks)))
                 .toList());
         for (Task task : late) {
             log.warn(
-                    "The work under {} did not end within the operationTimeout of {}; the closing client releases the"
-                            + " lease anyway",
+                    "The work under {} did not end within {} of {}; the closing client releases the" + " lease anyway",
                     task.lease,
-                    Durations.format(timeout));
+                    limit,
+                    Durations.format(context.operationTimeout()));
         }
         stopped.complete(null);
     }

@@ -6,6 +6,7 @@ import io.quorate.InvalidKeyException;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.lease.Contender;
+import io.quorate.lease.ForwardingLease;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
@@ -38,7 +39,6 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     private static final String PREFIX = "shedlock:";
 
     private final Quorate quorate;
-    private final Ticker ticker = Ticker.system();
     private final Map<String, Lease> leases = new ConcurrentHashMap<>();
 
     /** Creates a provider whose locks belong to the session of a client. */
@@ -98,6 +98,7 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
      */
     private Optional<SimpleLock> begin(LockConfiguration configuration, DistributedLock lock, LockLease lease)
             throws InterruptedException {
+        Ticker ticker = quorate.context().ticker();
         long start = ticker.nanos();
         Optional<Contender> ticket = lock.view().all().stream()
                 .filter(contender -> contender.token() == lease.token())
@@ -111,9 +112,10 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
             return Optional.empty();
         }
         String name = configuration.getName();
-        leases.put(name, lease);
+        Lease ofTask = new TaskLease(lock.toString(), lease);
+        leases.put(name, ofTask);
         return Optional.of(
-                new TaskLock(configuration, quorate, lease, reservation, ticker, () -> leases.remove(name, lease)));
+                new TaskLock(configuration, quorate, lease, reservation, ticker, () -> leases.remove(name, ofTask)));
     }
 
     /** A lock can have any name, but an atomic value cannot. */
@@ -131,5 +133,17 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     static LockException interrupted(InterruptedException e) {
         Thread.currentThread().interrupt();
         return new LockException("interrupted while the backend was asked for the lock", e);
+    }
+
+    /** The lease as a task sees it. ShedLock always unlocks, so a false {@code isHeld()} must not release the lock. */
+    private static final class TaskLease extends ForwardingLease {
+        TaskLease(String description, Lease lease) {
+            super(description, lease);
+        }
+
+        @Override
+        public boolean isHeld() {
+            return !remaining().isZero();
+        }
     }
 }

@@ -1,7 +1,9 @@
 package io.quorate.shedlock;
 
+import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
 import io.quorate.Subscription;
+import io.quorate.TimeoutExceededException;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
@@ -33,6 +35,9 @@ final class TaskLock extends AbstractSimpleLock {
 
     private final CompletableFuture<Subscription> limit;
 
+    /** Completes when the last attempt to extend the lock has ended. */
+    private volatile CompletableFuture<Void> extension = CompletableFuture.completedFuture(null);
+
     TaskLock(
             LockConfiguration configuration,
             Quorate quorate,
@@ -50,7 +55,8 @@ final class TaskLock extends AbstractSimpleLock {
         // If the session ends before, the lease ends with it.
         this.limit = quorate.context()
                 .session()
-                .thenApply(session -> session.eventLoop().schedule(this::endLease, configuration.getLockAtMostFor()));
+                .thenApply(session -> session.eventLoop()
+                        .schedule(() -> extension.thenRun(this::endLease), configuration.getLockAtMostFor()));
     }
 
     private void endLease() {
@@ -66,28 +72,44 @@ final class TaskLock extends AbstractSimpleLock {
         endLease();
     }
 
-    /** If the backend does not answer, this lock stays as it is. */
+    /** The old limit waits for an extension that began in time. If the backend does not answer, it applies again. */
     @Override
     protected Optional<SimpleLock> doExtend(LockConfiguration next) {
-        // The timer of the limit may be late.
-        boolean isInTime = elapsed().compareTo(lockConfiguration.getLockAtMostFor()) < 0;
-        if (isInTime && renewed(next) && isOver.compareAndSet(false, true)) {
-            limit.thenAccept(Subscription::close);
-            return Optional.of(new TaskLock(next, quorate, lease, reservation, ticker, onUnlock));
+        CompletableFuture<Void> decided = new CompletableFuture<>();
+        extension = decided;
+        try {
+            // The timer of the limit may be late.
+            boolean isInTime = elapsed().compareTo(lockConfiguration.getLockAtMostFor()) < 0;
+            if (isInTime && renewed(next) && isOver.compareAndSet(false, true)) {
+                limit.thenAccept(Subscription::close);
+                return Optional.of(new TaskLock(next, quorate, lease, reservation, ticker, onUnlock));
+            }
+            endLease();
+            return Optional.empty();
+        } finally {
+            decided.complete(null);
         }
-        endLease();
-        return Optional.empty();
     }
 
     private Duration elapsed() {
         return Duration.ofNanos(ticker.nanos() - startNanos);
     }
 
+    /** Outlasts a short outage, because {@code KeepAliveLockProvider} stops extending after its first failure. */
     private boolean renewed(LockConfiguration next) {
-        try {
-            return reservation.renew(next.getLockAtLeastFor());
-        } catch (InterruptedException e) {
-            throw QuorateLockProvider.interrupted(e);
+        long askedNanos = ticker.nanos();
+        Duration deadline =
+                elapsed().plus(quorate.context().sessionOptions().timeout().multipliedBy(2));
+        while (true) {
+            try {
+                return reservation.renew(next.getLockAtLeastFor(), askedNanos);
+            } catch (TimeoutExceededException | OutcomeUnknownException e) {
+                if (elapsed().compareTo(deadline) >= 0) {
+                    throw e;
+                }
+            } catch (InterruptedException e) {
+                throw QuorateLockProvider.interrupted(e);
+            }
         }
     }
 }

@@ -68,8 +68,9 @@ public @interface ClusterScheduled {
     String retryDelay() default "1s";
 
     /**
-     * Returns how long a run may continue at shutdown before its thread is interrupted; not negative. The time begins
-     * when the web requests have drained. The default is the time that Spring Boot gives a {@code @Scheduled} method:
+     * Returns how long a run may continue at shutdown before its thread is interrupted; not negative. A time that you
+     * set begins when the web requests have drained. The default of 25 seconds begins with the shutdown. It is five
+     * sixths of the time that Spring Boot gives a {@code @Scheduled} method:
      * {@code spring.lifecycle.timeout-per-shutdown-phase}, or the scheduler's {@code await-termination-period} if that
      * is longer.
      */

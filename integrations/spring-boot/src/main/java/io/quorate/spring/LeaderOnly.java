@@ -14,9 +14,10 @@ import java.lang.annotation.Target;
  * event listener gets it from {@link CurrentLease}. Transactions are fenced as under {@link Locked}.
  *
  * <p>The starter lets this instance compete for the leadership. If the leadership is about to end, the thread that runs
- * the method is interrupted. At shutdown, a running method first gets {@code quorate.leader-only-grace} to finish, by
- * default as long as a {@code @Scheduled} method. Another instance leads once the method has ended. If it ignores the
- * interrupt, the shutdown continues after 5 seconds, and another instance leads when the client is closed.
+ * the method is interrupted. When the shutdown begins, {@code shouldStop()} turns true and the callbacks of
+ * {@code onStop} run. The interrupt follows after {@code quorate.leader-only-grace}, by default 25 seconds. Another
+ * instance leads once the method has ended. If it ignores the interrupt, the shutdown continues after 5 seconds, and
+ * another instance leads when the client is closed.
  *
  * <p>The method may suspend, or return a future or a {@code Mono} of {@code Void}. A cancellation then takes the place
  * of the interrupt, and the caller gets {@link io.quorate.OwnershipLostException}.

@@ -142,11 +142,12 @@ final class LeaseLogTest extends ModelClients {
         RunningTasks.of(client.context()).addLease("lock 'orphan'", new Thread(() -> {}), () -> {});
 
         CompletableFuture<Void> closed = client.closeAsync().whenComplete((done, never) -> work.complete(null));
-        time().advance(Duration.ofSeconds(9));
+        time().advance(Duration.ofSeconds(4));
         assertThat(closed).isNotDone();
-        await(closed);
+        time().advance(Duration.ofSeconds(2));
+        assertThat(closed).isDone();
 
-        assertThat(linesWith("lock '")).singleElement().asString().contains("'slow'", "operationTimeout");
+        assertThat(linesWith("lock '")).singleElement().asString().contains("'slow'", "half of the operationTimeout");
     }
 
     @Test

@@ -17,7 +17,7 @@ public enum RecipeBug {
     DEADLINE_FROM_RECEIVE_TIME(
             Source.SESSION_CORE, "renewal.confirmed(now)", "renewal.confirmed(frontEnd.ticker.nanos() + 60_000_000L)"),
     /** The ticket of a lost lease stays after that lease is closed. */
-    PERMIT_LEAKS(Source.OWNERSHIP, "if (vacates &&", "if (isFirst && vacates &&"),
+    PERMIT_LEAKS(Source.OWNERSHIP, "isVacated = vacates &&", "isVacated = isFirst && vacates &&"),
     /** The loss of a lease removes its ticket while the work still runs. */
     LOSS_REMOVES_THE_TICKET(Source.OWNERSHIP, "DOWNGRADE_FAILED -> false;", "DOWNGRADE_FAILED -> true;"),
     /** A release also removes the ticket of the last contender. */
@@ -134,7 +134,7 @@ public enum RecipeBug {
     FIRST_OF_SEVERAL_IS_ENOUGH(
             Source.ACQUISITION, "if (all.size() == parts.size()) {", "if (parts.indexOf(this) == 0) {"),
     /** A lease is returned although one of its locks was lost while waiting for the others. */
-    LOST_LEASE_IS_RETURNED(Source.ACQUISITION, "if (!each.isHeld()) {", "if (false) {"),
+    LOST_LEASE_IS_RETURNED(Source.ACQUISITION, "if (!each.isProven()) {", "if (false) {"),
 
     // ---- leading
 

@@ -1,153 +1,279 @@
 package io.quorate.suite.testing;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
+import io.quorate.QuorateListener;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.Leadership;
+import io.quorate.leader.LeadershipEvent;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Lease;
+import io.quorate.lease.Lease.LossCause;
+import io.quorate.lease.LockEvent;
 import io.quorate.lease.LockLease;
 import io.quorate.recipe.CompetingRecipe;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
+import io.quorate.spi.testing.FaultKind;
+import io.quorate.support.Full;
 import io.quorate.support.RealTime;
 import io.quorate.testing.AlteredBackend;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tries each way to hold against each way to end: a rival begins only after the holder's task has ended. The task
- * ignores interrupts, as a read from a socket does. The test counts the tasks that run, whatever their leases say.
+ * Tries each way to hold a lock or a leadership against each way in which that can end. Each cell answers four
+ * questions:
+ *
+ * <ol>
+ *   <li>Do two tasks overlap? The test counts the tasks that run, whatever their leases say.
+ *   <li>Is the task told to stop before another one begins?
+ *   <li>Does the next task get its turn without an operator?
+ *   <li>Do the callback and the event name the true cause?
+ * </ol>
+ *
+ * <p>Most tasks continue after their signal, as a read from a socket does. If the client stays cut off, its session
+ * expires, so all tasks obey. ShedLock's extensions and the shutdown of real processes have their rows in
+ * {@code KeepAliveTest} and {@code SigtermTest}.
  */
 public abstract class HoldEndContract extends RecipeContract {
-    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Duration LONG = Duration.ofMinutes(2);
 
     enum Way {
         RUN,
         RUN_ASYNC,
+        /** Stops when a dependent of its future sees a cancellation, as Kotlin's {@code future { }} does. */
+        COROUTINE,
         ACQUIRE,
         JAVA_LOCK,
         WRITE_LOCK,
         SEMAPHORE,
         MULTI_LOCK,
+        /** This way and the next three end with {@code if (lease.isHeld()) lease.close()}. */
+        LOCK_CLOSED_IF_HELD,
+        WRITE_LOCK_CLOSED_IF_HELD,
+        SEMAPHORE_CLOSED_IF_HELD,
+        MULTI_LOCK_CLOSED_IF_HELD,
         ELECTION,
+        /** Returns at its interrupt, which comes before the lease expires. */
+        PROMPT_ELECTION,
         ASYNC_ELECTION,
         JOB,
-        SHARD
+        SHARD;
+
+        boolean closesOnlyIfHeld() {
+            return EnumSet.range(LOCK_CLOSED_IF_HELD, MULTI_LOCK_CLOSED_IF_HELD).contains(this);
+        }
     }
 
     enum End {
         /** The proof of the session runs out, but the session lives on, as when ZooKeeper's leader freezes. */
         OUTAGE,
+        /** The holder never hears from the backend again, which expires its session. */
+        CUT_OFF,
         STEP_DOWN,
         CLOSED_RECIPE,
         CLOSED_CLIENT;
 
         /** A lock has neither a step-down nor a recipe to close. */
         boolean fits(Way way) {
-            return this == OUTAGE || this == CLOSED_CLIENT || way.compareTo(Way.ELECTION) >= 0;
+            return (this != STEP_DOWN && this != CLOSED_RECIPE) || way.compareTo(Way.ELECTION) >= 0;
+        }
+
+        /** A closing client lets these tasks finish without a signal. The lock guide lists the same exceptions. */
+        boolean signals(Way way) {
+            return this != CLOSED_CLIENT
+                    || !Set.of(Way.RUN_ASYNC, Way.COROUTINE, Way.JAVA_LOCK, Way.JOB)
+                            .contains(way);
+        }
+
+        LossCause causeFor(Way way) {
+            boolean isAcquired = way == Way.ACQUIRE || way == Way.MULTI_LOCK || way.closesOnlyIfHeld();
+            return switch (this) {
+                case OUTAGE, CUT_OFF -> LossCause.DEADLINE_PASSED;
+                case STEP_DOWN, CLOSED_RECIPE -> LossCause.RELEASED;
+                case CLOSED_CLIENT -> isAcquired ? LossCause.SESSION_CLOSED : LossCause.RELEASED;
+            };
         }
     }
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final List<Way> overlaps = new CopyOnWriteArrayList<>();
-    private volatile boolean isProven = true;
+    private final List<Contest> contests = new ArrayList<>();
+    private final List<Session> cutOff = new ArrayList<>();
+    private final Set<String> failures = new ConcurrentSkipListSet<>();
     private volatile boolean mayEnd;
 
     @AfterEach
     final void endTasks() {
-        isProven = true;
+        contests.forEach(Contest::endSilence);
+        cutOff.forEach(fixture()::restore);
         mayEnd = true;
         threads.shutdown();
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = "CUT_OFF", mode = EnumSource.Mode.EXCLUDE)
     void rivalWaitsUntilTheTaskHasEnded(End end) {
-        List<Contest> contests = Stream.of(Way.values())
-                .filter(end::fits)
-                .map(way -> new Contest(way, end))
-                .toList();
+        check(end, way -> !way.closesOnlyIfHeld());
+    }
+
+    @Full
+    @ParameterizedTest
+    @EnumSource(names = {"OUTAGE", "CLOSED_CLIENT"})
+    void lostLeaseIsReleasedWithoutItsClose(End end) {
+        check(end, Way::closesOnlyIfHeld);
+    }
+
+    @Full
+    @Test
+    void holderThatStaysCutOffStopsInTime() {
+        fixture().require(FaultKind.HANG);
+        check(End.CUT_OFF, way -> true);
+    }
+
+    private void check(End end, Predicate<Way> ways) {
+        Stream.of(Way.values()).filter(end::fits).filter(ways).forEach(way -> contests.add(new Contest(way, end)));
         contests.forEach(contest -> contest.compete(contest.holder));
-        eventually(() -> contests.stream().allMatch(contest -> contest.begun.get() == 1), "each holder works");
+        eventually(() -> contests.stream().allMatch(contest -> contest.isWorking), "each holder works");
         Quorate rival = open("rival", options -> options.sessionTimeout(patientTimeout()));
         contests.forEach(contest -> contest.compete(rival));
 
-        contests.forEach(contest -> contest.end(end));
+        contests.forEach(Contest::end);
+        expect("is not told to stop", contest -> contest.isTold || !end.signals(contest.way));
         if (end == End.OUTAGE) {
-            eventually(() -> contests.stream().allMatch(contest -> contest.isLost), "each lease is lost");
-            isProven = true;
-        } else if (end == End.CLOSED_CLIENT) {
-            eventually(
-                    () -> contests.stream().anyMatch(contest -> contest.way == Way.ACQUIRE && contest.isLost),
-                    "a lease from acquire tells its holder to stop");
+            expect(
+                    "keeps its lease",
+                    contest ->
+                            contest.lease == null || contest.lease.remaining().isZero());
+            contests.forEach(Contest::endSilence);
         }
-        RealTime.sleep(Duration.ofSeconds(4), "outlasts the close timeouts and the next due time of the job");
-        mayEnd = true;
+        if (end != End.CUT_OFF) {
+            RealTime.sleep(Duration.ofSeconds(4), "outlasts the close timeouts and the next due time of the job");
+            mayEnd = true;
+        }
 
-        contests.forEach(contest -> eventually(() -> contest.begun.get() > 1, "a second task of " + contest.way));
-        assertThat(overlaps).as("the ways with two tasks at once").isEmpty();
+        expect("has no successor", contest -> contest.begun.get() > 1);
+        expect("does not report its cause", Contest::reportsTrueCause);
+        assertThat(failures).as("the failed cells of " + end).isEmpty();
+    }
+
+    /** Waits until all contests meet a condition. Records those that do not, so that one run shows the whole column. */
+    private void expect(String failure, Predicate<Contest> condition) {
+        try {
+            eventually(() -> contests.stream().allMatch(condition), failure);
+        } catch (AssertionError e) {
+            contests.stream().filter(condition.negate()).forEach(contest -> failures.add(contest.way + " " + failure));
+        }
     }
 
     /** The end of a session would permit a second task. */
     private Duration patientTimeout() {
-        return fixture().sessionTimeout().multipliedBy(3);
-    }
-
-    private Backend withOutages() {
-        return AlteredBackend.intercepting(
-                fixture().backend(),
-                (target, method, arguments, call) -> method.equals("provenUntilNanos") && !isProven
-                        ? ((Session) target).ticker().nanos()
-                        : call.get());
+        return Duration.ofSeconds(Math.max(12, 3 * fixture().sessionTimeout().toSeconds()));
     }
 
     /** The holder and the rival of one name. */
     private final class Contest {
         private final Way way;
+        private final End end;
         private final Quorate holder;
         private final Duration closeTimeout;
-        private final AtomicInteger running = new AtomicInteger();
+        private final List<CompletableFuture<?>> coroutines = new CopyOnWriteArrayList<>();
         private final AtomicInteger begun = new AtomicInteger();
         private final List<CompetingRecipe> recipes = new CopyOnWriteArrayList<>();
+        private final List<LossCause> causesOfEvents = new CopyOnWriteArrayList<>();
+        private volatile LossCause causeOfCallback = LossCause.RELEASED;
         private volatile @Nullable Lease lease;
-        private volatile boolean isLost;
+        private volatile @Nullable Long silentSinceNanos;
+        private volatile boolean isWorking;
+        private volatile boolean isTold;
 
         Contest(Way way, End end) {
             this.way = way;
+            this.end = end;
             this.holder = open(
-                    withOutages(),
-                    options(way.name()).sessionTimeout(patientTimeout()).operationTimeout(LONG));
+                    withShortProofs(),
+                    options(way.name())
+                            .sessionTimeout(patientTimeout())
+                            .operationTimeout(LONG)
+                            .listener(this::record));
             // Only a closing client gives up after its timeouts.
             this.closeTimeout = end == End.CLOSED_CLIENT ? LONG : Duration.ofMillis(100);
         }
 
-        void end(End end) {
+        /** Lets a lease expire long before its session, so that a busy machine cannot change their order. */
+        private Backend withShortProofs() {
+            long beyondStopGrace = patientTimeout().dividedBy(10).plusSeconds(1).toNanos();
+            return AlteredBackend.intercepting(fixture().backend(), (target, method, arguments, call) -> {
+                if (!method.equals("provenUntilNanos")) {
+                    return call.get();
+                }
+                long heard = requireNonNullElse(
+                        silentSinceNanos, ((Session) target).ticker().nanos());
+                return heard + Math.min((long) call.get() - heard, beyondStopGrace);
+            });
+        }
+
+        private void record(QuorateListener.Event event) {
+            if (event instanceof LockEvent.Released) {
+                causesOfEvents.add(LossCause.RELEASED);
+            } else if (event instanceof LockEvent.Lost lost) {
+                causesOfEvents.add(lost.cause());
+            } else if (event instanceof LeadershipEvent.Ended ended) {
+                causesOfEvents.add(ended.cause());
+            }
+        }
+
+        /** A Java lock has no callback, and the events of jobs and shards have no cause. */
+        boolean reportsTrueCause() {
+            LossCause cause = end.causeFor(way);
+            return (way == Way.JAVA_LOCK || causeOfCallback == cause)
+                    && (way == Way.JOB || way == Way.SHARD || causesOfEvents.indexOf(cause) == 0);
+        }
+
+        void end() {
+            Session session = session(holder);
             switch (end) {
-                case OUTAGE -> isProven = false;
+                case OUTAGE -> silentSinceNanos = session.ticker().nanos();
+                case CUT_OFF -> {
+                    silentSinceNanos = session.ticker().nanos();
+                    cutOff.add(session);
+                    fixture().hang(session);
+                }
                 case STEP_DOWN -> ((Leadership) requireNonNull(lease)).stepDown();
                 case CLOSED_RECIPE -> recipes.get(0).closeAsync();
                 case CLOSED_CLIENT -> holder.closeAsync();
             }
+        }
+
+        void endSilence() {
+            silentSinceNanos = null;
         }
 
         void compete(Quorate client) {
@@ -155,23 +281,32 @@ public abstract class HoldEndContract extends RecipeContract {
             LeaderElection.Builder election = LeaderElection.builder(name).closeTimeout(closeTimeout);
             switch (way) {
                 case RUN -> run(client.lock(name));
-                case RUN_ASYNC -> client.lock(name).runAsync(this::workAsync);
+                case RUN_ASYNC -> client.lock(name).runAsync(held -> workAsync(held, () -> !held.isHeld()));
+                case COROUTINE -> client.lock(name).runAsync(this::workUntilCancelled);
                 case ACQUIRE -> acquire(client.lock(name));
                 case JAVA_LOCK ->
                     threads.submit(() -> workUnder(client.lock(name).asJavaLock()));
                 case WRITE_LOCK -> run(client.readWriteLock(name).writeLock());
                 case SEMAPHORE -> run(client.semaphore(name, 1));
-                case MULTI_LOCK -> acquire(client.multiLock(List.of(name, "second")));
-                case ELECTION -> start(election.task(this::work).build(client));
-                case ASYNC_ELECTION -> start(election.asyncTask(this::workAsync).build(client));
+                case MULTI_LOCK -> acquire(client.multiLock(List.of(name, name + "-2")));
+                case LOCK_CLOSED_IF_HELD -> closeIfHeld(client.lock(name));
+                case WRITE_LOCK_CLOSED_IF_HELD ->
+                    closeIfHeld(client.readWriteLock(name).writeLock());
+                case SEMAPHORE_CLOSED_IF_HELD -> closeIfHeld(client.semaphore(name, 1));
+                case MULTI_LOCK_CLOSED_IF_HELD -> closeIfHeld(client.multiLock(List.of(name, name + "-2")));
+                case ELECTION, PROMPT_ELECTION ->
+                    start(election.task(this::workOnThread).build(client));
+                case ASYNC_ELECTION ->
+                    start(election.asyncTask(term -> workAsync(term, term::shouldStop))
+                            .build(client));
                 case JOB ->
                     start(ScheduledJob.builder(name, Schedule.every(Duration.ofSeconds(1)))
-                            .task(this::work)
+                            .task(this::workOnThread)
                             .closeTimeout(closeTimeout)
                             .build(client));
                 case SHARD ->
                     start(ShardOwner.builder(name, 1)
-                            .task(this::work)
+                            .task(this::workOnThread)
                             .closeTimeout(closeTimeout)
                             .build(client));
             }
@@ -183,21 +318,38 @@ public abstract class HoldEndContract extends RecipeContract {
         }
 
         private void run(Acquirable<?> lock) {
-            threads.submit(() -> lock.call(this::work));
+            threads.submit(() -> lock.call(this::workOnThread));
         }
 
         private void acquire(Acquirable<?> lock) {
             threads.submit(() -> {
                 try (LockLease held = lock.acquire()) {
-                    return work(held);
+                    return work(held, this::hasHeardOfLoss);
                 }
             });
+        }
+
+        private void closeIfHeld(Acquirable<?> lock) {
+            threads.submit(() -> {
+                LockLease held = lock.acquire();
+                try {
+                    return work(held, this::hasHeardOfLoss);
+                } finally {
+                    if (held.isHeld()) {
+                        held.close();
+                    }
+                }
+            });
+        }
+
+        private boolean hasHeardOfLoss() {
+            return causeOfCallback != LossCause.RELEASED;
         }
 
         private void workUnder(Lock lock) {
             lock.lock();
             try {
-                workWhileChecking(() -> canReenter(lock));
+                work(null, () -> !canReenter(lock));
             } finally {
                 lock.unlock();
             }
@@ -213,27 +365,52 @@ public abstract class HoldEndContract extends RecipeContract {
             }
         }
 
-        private CompletableFuture<Void> workAsync(Lease held) {
-            return CompletableFuture.runAsync(() -> work(held), threads);
+        private CompletableFuture<Void> workUntilCancelled(Lease held) {
+            AtomicBoolean isCancelled = new AtomicBoolean();
+            CompletableFuture<Void> future = workAsync(held, isCancelled::get);
+            future.whenComplete((done, failure) -> isCancelled.set(future.isCancelled()));
+            coroutines.add(future);
+            return future;
         }
 
-        private long work(Lease held) {
-            lease = held;
-            workWhileChecking(held::isHeld);
-            return held.token();
+        private CompletableFuture<Void> workAsync(Lease held, BooleanSupplier signal) {
+            return CompletableFuture.runAsync(() -> work(held, signal), threads);
         }
 
-        private void workWhileChecking(BooleanSupplier isHeld) {
-            if (running.incrementAndGet() > 1) {
-                overlaps.add(way);
+        private boolean workOnThread(Lease held) {
+            return work(held, Thread::interrupted);
+        }
+
+        /** The first task works until it may end, and each later one only looks for it. Returns true for the first. */
+        private boolean work(@Nullable Lease held, BooleanSupplier signal) {
+            if (begun.get() > 0) {
+                beginSuccessor();
+                return false;
             }
             begun.incrementAndGet();
-            while (!mayEnd) {
-                Thread.interrupted();
-                isLost = !isHeld.getAsBoolean();
-                RealTime.sleep(Duration.ofMillis(20), "paces the task");
+            if (held != null) {
+                lease = held;
+                held.onLost(cause -> causeOfCallback = cause);
             }
-            running.decrementAndGet();
+            isWorking = true;
+            boolean obeys = end == End.CUT_OFF || way == Way.COROUTINE || way == Way.PROMPT_ELECTION;
+            while (!mayEnd && !(obeys && isTold)) {
+                RealTime.sleep(Duration.ofMillis(20), "paces the task");
+                if (signal.getAsBoolean()) {
+                    isTold = true;
+                }
+            }
+            isWorking = false;
+            return true;
+        }
+
+        private void beginSuccessor() {
+            // A cancelled coroutine takes no further step, although its thread here needs a moment to notice.
+            boolean isCancelled = !coroutines.isEmpty() && coroutines.get(0).isCancelled();
+            if (isWorking && !isCancelled) {
+                failures.add(way + " overlaps");
+            }
+            begun.incrementAndGet();
         }
     }
 }

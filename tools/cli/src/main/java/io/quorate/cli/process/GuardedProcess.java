@@ -113,7 +113,7 @@ final class GuardedProcess {
 
     /** After a freeze, this process cannot know whether the command ended before the lease did. */
     private void checkHeldAfter(Process process) {
-        if (!lease.isHeld()) {
+        if (lease.remaining().isZero()) {
             markLost(
                     process.exitValue() == KILLED
                             ? "the lock is lost; the command was killed"

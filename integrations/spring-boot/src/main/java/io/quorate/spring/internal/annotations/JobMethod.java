@@ -37,6 +37,7 @@ final class JobMethod {
     private final ScheduledJob.Builder builder;
     private final Supplier<List<String>> settings;
     private final List<String> usedSettings;
+    private final boolean hasDefaultGrace;
 
     private volatile CompletableFuture<Void> lastCall = CompletableFuture.completedFuture(null);
 
@@ -51,6 +52,7 @@ final class JobMethod {
         this.target = target;
         this.current = current;
         this.settings = () -> settingsOf(job).map(attributes::template).toList();
+        this.hasDefaultGrace = job.closeTimeout().isEmpty();
         this.usedSettings = settings.get();
         String cron = attributes.text(job.cron());
         String every = attributes.text(job.every());
@@ -77,8 +79,8 @@ final class JobMethod {
                         attributes.value("retries", job.retries(), Integer.class),
                         attributes.value("retryDelay", job.retryDelay(), Duration.class))
                 .closeTimeout(
-                        job.closeTimeout().isEmpty()
-                                ? ShutdownOrder.timeOfScheduledMethods(attributes)
+                        hasDefaultGrace
+                                ? ShutdownOrder.defaultGrace(attributes)
                                 : attributes.value("closeTimeout", job.closeTimeout(), Duration.class));
         String clock = attributes.text(job.clock());
         if (!clock.isEmpty()) {
@@ -120,9 +122,12 @@ final class JobMethod {
         return job;
     }
 
-    /** Returns a future that completes when the call in progress has ended, or at once if there is none. */
-    CompletableFuture<Void> whenIdle() {
-        return lastCall;
+    /**
+     * Returns a future that completes when the job may be closed although web requests still run. Closing starts the
+     * close timeout, and one that the user has set must not begin before the requests have ended.
+     */
+    CompletableFuture<Void> whenClosable() {
+        return hasDefaultGrace ? CompletableFuture.completedFuture(null) : lastCall;
     }
 
     private void run(JobRun run) throws Exception {

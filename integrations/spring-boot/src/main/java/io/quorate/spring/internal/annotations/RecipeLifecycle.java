@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Quorate;
 import io.quorate.SessionId;
+import io.quorate.Subscription;
 import io.quorate.Watcher;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
@@ -17,6 +18,7 @@ import io.quorate.spi.kit.Blocking;
 import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.internal.calls.Attributes;
 import io.quorate.spring.internal.calls.LeaderOnlyWork;
+import io.quorate.spring.internal.calls.MethodLeadership;
 import io.quorate.spring.internal.client.QuorateProperties;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -62,6 +65,7 @@ public final class RecipeLifecycle
     private final ConfigurableListableBeanFactory beans;
     private final AnnotatedMethods methods;
     private final Duration leaderOnlyGrace;
+    private final boolean hasDefaultGrace;
     private final boolean autoStartup;
     private final ShutdownOrder shutdown;
 
@@ -89,7 +93,8 @@ public final class RecipeLifecycle
             QuorateProperties properties,
             ShutdownOrder shutdown) {
         Duration grace = properties.leaderOnlyGrace();
-        this.leaderOnlyGrace = grace == null ? ShutdownOrder.timeOfScheduledMethods(new Attributes(beans)) : grace;
+        this.leaderOnlyGrace = grace == null ? ShutdownOrder.defaultGrace(new Attributes(beans)) : grace;
+        this.hasDefaultGrace = grace == null;
         this.shutdown = shutdown;
         this.autoStartup = properties.autoStartup();
         if (leaderOnlyGrace.isNegative()) {
@@ -118,17 +123,18 @@ public final class RecipeLifecycle
             runsJobs = true;
             updateJobs();
         }
+        Executor callbacks = quorate.context().callbackExecutor();
         methods.leaderOnly().forEach((name, work) -> {
             Optional<Candidate> bean = candidates.stream()
                     .filter(candidate ->
                             candidate.name().equals(name) || candidate.name().equals("/" + name))
                     .findFirst();
             if (bean.isPresent()) {
-                bean.get().onElected(work::follow);
+                bean.get().onElected(term -> work.follow(new MethodLeadership(name, term, callbacks)));
                 undecided.put(work, bean.get());
             } else {
                 Candidate election = LeaderElection.builder(name)
-                        .asyncTask(work::lead)
+                        .asyncTask(term -> work.lead(new MethodLeadership(name, term, callbacks)))
                         .closeTimeout(LEADER_ONLY_TIMEOUT)
                         .build(quorate);
                 work.resume();
@@ -257,7 +263,7 @@ public final class RecipeLifecycle
         recipes.forEach(CompetingRecipe::closeAsync);
         synchronized (jobs) {
             runsJobs = false;
-            jobs.forEach((method, job) -> method.whenIdle().thenRun(job::closeAsync));
+            jobs.forEach((method, job) -> method.whenClosable().thenRun(job::closeAsync));
             recipes.addAll(jobs.values());
             recipes.addAll(closing);
             jobs.clear();
@@ -265,6 +271,9 @@ public final class RecipeLifecycle
         Map<Candidate, CompletableFuture<?>> drained = new HashMap<>();
         elections.forEach((work, election) -> drained.put(election, work.drain().thenRun(election::closeAsync)));
         elections.clear();
+        if (hasDefaultGrace) {
+            drained.forEach(this::stopAfterGrace);
+        }
         shutdown.afterRequests(() -> {
             recipes.forEach(CompetingRecipe::closeAsync);
             endLeaderOnlyWork(drained);
@@ -272,19 +281,27 @@ public final class RecipeLifecycle
         });
     }
 
+    /** Interrupts the methods of an election if they still run after the grace. */
+    private void stopAfterGrace(Candidate election, CompletableFuture<?> graceOver) {
+        Subscription timer = quorate.context().schedule(leaderOnlyGrace, () -> endGrace(election, graceOver));
+        graceOver.thenRun(timer::close);
+    }
+
     /** Waits for the methods of these elections, and interrupts those that still run after the grace. */
     private void endLeaderOnlyWork(Map<Candidate, CompletableFuture<?>> drained) {
         awaitAll(List.copyOf(drained.values()), leaderOnlyGrace);
-        drained.forEach((election, idle) -> {
-            if (!idle.isDone()) {
-                log.warn(
-                        "The methods of {} have to stop, because the quorate.leader-only-grace of {} is over",
-                        election,
-                        Durations.format(leaderOnlyGrace));
-                election.closeAsync();
-            }
-        });
+        drained.forEach(this::endGrace);
         drained.keySet().forEach(Candidate::close);
+    }
+
+    private void endGrace(Candidate election, CompletableFuture<?> graceOver) {
+        if (graceOver.complete(null)) {
+            log.warn(
+                    "The methods of {} have to stop, because the quorate.leader-only-grace of {} is over",
+                    election,
+                    Durations.format(leaderOnlyGrace));
+            election.closeAsync();
+        }
     }
 
     @Override

@@ -35,11 +35,16 @@ public final class ShutdownOrder implements SmartLifecycle {
         this.methods = methods;
     }
 
-    /** Returns how long Spring Boot lets a running {@code @Scheduled} method continue at shutdown. */
-    static Duration timeOfScheduledMethods(Attributes attributes) {
-        return Collections.max(List.of(
+    /**
+     * Returns how long a running method may continue by default, counted from the beginning of the shutdown. It is five
+     * sixths of Spring Boot's time for a {@code @Scheduled} method. Kubernetes kills a process after the same 30
+     * seconds, so the last sixth is left for stopping the method and handing over.
+     */
+    static Duration defaultGrace(Attributes attributes) {
+        Duration ofSpring = Collections.max(List.of(
                 property(attributes, "spring.lifecycle.timeout-per-shutdown-phase", "30s"),
                 property(attributes, "spring.task.scheduling.shutdown.await-termination-period", "0s")));
+        return ofSpring.minus(ofSpring.dividedBy(6));
     }
 
     private static Duration property(Attributes attributes, String name, String byDefault) {

@@ -46,9 +46,13 @@ final class AsyncJobRun {
         }
     }
 
-    /** The run keeps its lease until the work has ended. A plain future is cancelled only after that lease is gone. */
+    /**
+     * The run keeps its lease until the work has ended. Some futures are cancelled only when that lease is lost or
+     * gone.
+     */
     private static void cancelUntilOver(AsyncWork work) throws ExecutionException {
         work.cancel(true);
+        work.lease().onLost(cause -> work.cancel(true));
         Blocking.join(CompletableFuture.anyOf(work, ForwardingLease.whenVacated(work.lease()))
                 .exceptionally(failure -> failure));
         work.cancel(true);

@@ -3,7 +3,6 @@ package io.quorate.spring.internal.calls;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.Subscription;
-import io.quorate.leader.Leadership;
 import io.quorate.lease.AsyncRun;
 import io.quorate.lease.Lease;
 import io.quorate.recipe.RecipeContext;
@@ -34,12 +33,12 @@ record AsyncLeaderOnly(LeaderOnlyWork leader, Supplier<Quorate> client) implemen
         List<Lease> held = Stream.concat(
                         call.current().all().stream(), call.outer().stream().map(AsyncWork::lease))
                 .toList();
-        Leadership term = leader.enter(result, held).orElse(null);
+        MethodLeadership term = leader.enter(result, held).orElse(null);
         if (term == null) {
             return CompletableFuture.completedFuture(null);
         }
         AsyncWork work = new AsyncWork(term, null);
-        Subscription stop = term.onStop(() -> {
+        Subscription stop = term.ofElection().onStop(() -> {
             result.completeExceptionally(new OwnershipLostException(
                     "the leadership of " + call.method().getName(), term.token(), "its term has to end"));
             work.cancel(true);

@@ -26,7 +26,7 @@ final class AsyncWork extends CompletableFuture<@Nullable Object> {
     /** The parts that have not ended. The first one is the method's result. */
     private final AtomicInteger parts = new AtomicInteger(1);
 
-    private volatile @Nullable CompletionStage<?> stage;
+    private volatile Runnable stop = () -> {};
     private volatile @Nullable Object value;
     private volatile @Nullable Throwable failure;
 
@@ -47,7 +47,7 @@ final class AsyncWork extends CompletableFuture<@Nullable Object> {
 
     /** Takes the method's result. Called once. */
     void follow(CompletionStage<?> returned) {
-        stage = returned;
+        stop = AsyncRun.stopperOf(returned, lease);
         UserCode.task(() -> returned).whenComplete((delivered, thrown) -> {
             value = delivered;
             failure = thrown;
@@ -74,9 +74,8 @@ final class AsyncWork extends CompletableFuture<@Nullable Object> {
     /** Only asks the work to stop. This future completes when it has. */
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
-        CompletionStage<?> running = stage;
-        if (running != null && beginPart()) {
-            AsyncRun.stop(running, lease);
+        if (beginPart()) {
+            stop.run();
             endPart();
         }
         return isCancelled();

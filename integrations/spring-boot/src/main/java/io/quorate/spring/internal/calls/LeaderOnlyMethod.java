@@ -1,6 +1,5 @@
 package io.quorate.spring.internal.calls;
 
-import io.quorate.leader.Leadership;
 import io.quorate.spring.LeaderOnly;
 import java.lang.reflect.Method;
 import java.util.Optional;
@@ -16,7 +15,7 @@ record LeaderOnlyMethod(Method method, LeaderOnlyWork work, LeasedCalls calls) i
 
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-        Optional<Leadership> term =
+        Optional<MethodLeadership> term =
                 work.enter(Thread.currentThread(), calls.current().all());
         if (term.isEmpty()) {
             return null;

@@ -2,7 +2,6 @@ package io.quorate.spring.internal.calls;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
@@ -32,7 +31,7 @@ public final class LeaderOnlyWork {
     /** A term of this instance. */
     private static final class Term {
 
-        final Leadership leadership;
+        final MethodLeadership leadership;
 
         /** False if the leadership belongs to a bean of the application, which decides about its terms. */
         final boolean mayStepDown;
@@ -42,7 +41,7 @@ public final class LeaderOnlyWork {
 
         final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-        Term(Leadership leadership, boolean mayStepDown) {
+        Term(MethodLeadership leadership, boolean mayStepDown) {
             this.leadership = leadership;
             this.mayStepDown = mayStepDown;
         }
@@ -71,12 +70,12 @@ public final class LeaderOnlyWork {
      * Allows the methods to run until the leadership is about to end. The future completes when none of them runs any
      * more.
      */
-    public CompletableFuture<Void> lead(Leadership leadership) {
+    public CompletableFuture<Void> lead(MethodLeadership leadership) {
         return begin(new Term(leadership, true));
     }
 
     /** Allows the methods to run during a term of the application's own election bean. Never steps down. */
-    public void follow(Leadership leadership) {
+    public void follow(MethodLeadership leadership) {
         begin(new Term(leadership, false));
     }
 
@@ -85,7 +84,7 @@ public final class LeaderOnlyWork {
             terms.add(begun);
             failures.replaceAll((method, count) -> 0);
         });
-        begun.leadership.onStop(() -> interruptAll(begun));
+        begun.leadership.ofElection().onStop(() -> interruptAll(begun));
         requireNonNull(nextTerm.getAndSet(new CompletableFuture<>())).complete(null);
         return begun.ended;
     }
@@ -101,11 +100,15 @@ public final class LeaderOnlyWork {
         });
     }
 
-    /** Skips further calls until {@link #resume()}. The future completes when the running ones have ended. */
+    /**
+     * Skips further calls until {@link #resume()}, and asks the running ones to stop. The future completes when they
+     * have ended.
+     */
     public CompletableFuture<Void> drain() {
         CompletableFuture<Void> idle = new CompletableFuture<>();
         locked(() -> {
             drained = idle;
+            terms.forEach(term -> term.leadership.beginShutdown());
             endIfIdle();
         });
         return idle;
@@ -131,7 +134,7 @@ public final class LeaderOnlyWork {
     }
 
     /** Returns the term if a caller with these leases may run a method now. It calls {@link #leave} afterwards. */
-    Optional<Leadership> enter(Object caller, List<Lease> held) {
+    Optional<MethodLeadership> enter(Object caller, List<Lease> held) {
         lock.lock();
         try {
             // A nested call belongs to the term of the outer one.
@@ -139,7 +142,7 @@ public final class LeaderOnlyWork {
                     .filter(each -> held.contains(each.leadership))
                     .findFirst()
                     .orElse(drained == null ? terms.peekLast() : null);
-            if (term == null || term.leadership.shouldStop()) {
+            if (term == null || term.leadership.ofElection().shouldStop()) {
                 return Optional.empty();
             }
             term.running.add(caller);
@@ -179,7 +182,7 @@ public final class LeaderOnlyWork {
 
     private void endIfIdle() {
         for (Term term : List.copyOf(terms)) {
-            if (term.running.isEmpty() && term.leadership.shouldStop()) {
+            if (term.running.isEmpty() && term.leadership.ofElection().shouldStop()) {
                 terms.remove(term);
                 term.ended.complete(null);
             }

@@ -23,7 +23,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param ownerName Name of this instance, as people see it in the queue of a lock. By default the name of the
  *     application, the host and the process id.
  * @param leaderOnlyGrace Time that a running leader-only method may take to finish at shutdown before its thread is
- *     interrupted. By default the time that Spring Boot gives a scheduled method, 30 seconds.
+ *     interrupted. By default 25 seconds, five sixths of the time that Spring Boot gives a scheduled method.
  * @param requiredForHealth Whether an outage of the backend makes the application's health DOWN. An instance with a
  *     member is then also not ready without a quorum.
  * @param warnOfStaleEntities Whether to warn at startup if a locked method can get an entity without a version from

@@ -9,6 +9,7 @@ import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderLatch;
+import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.recipe.RecipeRoots;
@@ -259,7 +260,12 @@ final class AnnotatedBeansTest {
         application.getBean(Reminder.class).run(() -> {
             new Thread(stop).start();
             eventually(() -> !latch.hasLeadership() && !application.current().leads("idle"));
-            assertThat(application.current().leadership().shouldStop()).isFalse();
+            Leadership term = application.current().leadership();
+            AtomicInteger callbacks = new AtomicInteger();
+            term.onStop(callbacks::incrementAndGet);
+            eventually(() -> term.shouldStop() && callbacks.get() == 1);
+            assertThat(term.isHeld()).isTrue();
+            assertThat(Thread.interrupted()).isFalse();
             assertThat(stop.isDone()).isFalse();
         });
 

@@ -193,7 +193,7 @@ final class ScheduledWorkTest {
                                 "retryDelay",
                                 "closeTimeout")
                         .isEqualTo(ScheduledJob.builder("launch", after -> Optional.empty())
-                                .closeTimeout(Duration.ofSeconds(30))))
+                                .closeTimeout(Duration.ofSeconds(25))))
                 .extracting("clock")
                 .containsOnlyOnce(Optional.of(context.getBean("future")));
     }

@@ -212,14 +212,14 @@ final class ShutdownTest {
 
     @ParameterizedTest
     @CsvSource({
-        "unrelated, 1s, PT30S",
-        "spring.lifecycle.timeout-per-shutdown-phase, 2s, PT2S",
-        "spring.task.scheduling.shutdown.await-termination-period, 5m, PT5M"
+        "unrelated, 1s, PT25S",
+        "spring.lifecycle.timeout-per-shutdown-phase, 6s, PT5S",
+        "spring.task.scheduling.shutdown.await-termination-period, 6m, PT5M"
     })
-    void jobGetsTheTimeOfAScheduledMethod(String property, String value, Duration expected) {
+    void jobGetsFiveSixthsOfSpringsTimeout(String property, String value, Duration expected) {
         try (BareApplication application =
                 new BareApplication().with(property, value).started()) {
-            assertThat(ShutdownOrder.timeOfScheduledMethods(new Attributes(application.getBeanFactory())))
+            assertThat(ShutdownOrder.defaultGrace(new Attributes(application.getBeanFactory())))
                     .isEqualTo(expected);
         }
     }

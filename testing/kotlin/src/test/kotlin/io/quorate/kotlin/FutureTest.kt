@@ -1,0 +1,78 @@
+package io.quorate.kotlin
+
+import io.quorate.Quorate
+import io.quorate.spi.Backend
+import io.quorate.spi.Backends
+import io.quorate.spi.Session
+import io.quorate.spi.SessionOptions
+import io.quorate.spring.ClusterScheduled
+import io.quorate.spring.LeaderOnly
+import io.quorate.spring.Locked
+import java.util.concurrent.CompletableFuture
+import java.util.concurrent.ConcurrentHashMap
+import kotlinx.coroutines.CoroutineScope
+import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.awaitCancellation
+import kotlinx.coroutines.future.future
+import org.junit.jupiter.api.Test
+import org.springframework.context.ApplicationContextInitializer
+import org.springframework.context.ConfigurableApplicationContext
+
+/** A coroutine behind `future { }` stops when its lease is lost, although the backend never reports an expiry. */
+class FutureTest {
+
+    open class Work {
+        open val running: MutableSet<String> = ConcurrentHashMap.newKeySet()
+
+        open fun endless(way: String): CompletableFuture<Void?> = CoroutineScope(Dispatchers.Default).future {
+            try {
+                running.add(way)
+                awaitCancellation()
+            } finally {
+                running.remove(way)
+            }
+        }
+
+        @Locked("locked")
+        open fun locked() = endless("locked")
+
+        @LeaderOnly("leader")
+        open fun lead() = endless("leader")
+
+        @ClusterScheduled(name = "job", every = "1s")
+        open fun job() = endless("job")
+    }
+
+    /** Lets the proof of each session last for two seconds, and stop growing on request. */
+    private class SilentBackend(private val real: Backend) : Backend by real {
+        @Volatile
+        var silentSinceNanos: Long? = null
+
+        override fun open(options: SessionOptions): CompletableFuture<Session> = real.open(options).thenApply {
+            object : Session by it {
+                override fun provenUntilNanos() = (silentSinceNanos ?: ticker().nanos()) + 2_000_000_000
+            }
+        }
+    }
+
+    @Test
+    fun lossCancelsTheCoroutineOfEachWayToHold() {
+        SilentBackend(Backends.create("embedded:")).use { backend ->
+            val withBackend = ApplicationContextInitializer<ConfigurableApplicationContext> {
+                it.beanFactory.registerSingleton("backend", backend)
+            }
+            application(Work::class.java).initializers(withBackend).run("--quorate.session-timeout=5s").use { context ->
+                val work = context.getBean(Work::class.java)
+                val quorate = context.getBean(Quorate::class.java)
+                quorate.lock("plain").runAsync { work.endless("plain") }
+                work.locked()
+                work.lead()
+                eventually { work.running.size == 4 }
+
+                backend.silentSinceNanos = quorate.context().ticker().nanos()
+
+                eventually { work.running.isEmpty() }
+            }
+        }
+    }
+}
