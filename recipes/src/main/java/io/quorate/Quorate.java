@@ -598,7 +598,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         public Quorate openLazily(String uri) {
             Backend backend = Backends.create(uri);
             try {
-                return new Quorate(new ClientLifecycle(backend, true, settings()));
+                return new Quorate(new ClientLifecycle(backend, true, settings()).start());
             } catch (Throwable e) {
                 backend.close();
                 throw e;
@@ -612,7 +612,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
          * @throws IllegalArgumentException if the session timeout is outside the range of the backend's options
          */
         public Quorate openLazily(Backend backend) {
-            return new Quorate(new ClientLifecycle(backend, false, settings()));
+            return new Quorate(new ClientLifecycle(backend, false, settings()).start());
         }
 
         private ClientLifecycle.Settings settings() {

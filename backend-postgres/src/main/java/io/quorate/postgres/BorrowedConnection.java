@@ -215,7 +215,11 @@ final class BorrowedConnection implements AutoCloseable {
         Runnable check = () -> {
             if (condition.getAsBoolean()) {
                 // The timer's thread must stay free for the deadline of this call.
-                Connections.newThread("close", this::close).start();
+                try {
+                    Connections.newThread("close", this::close).start();
+                } catch (OutOfMemoryError noThread) {
+                    abort();
+                }
             }
         };
         laterClose = timer.schedule(check, delay.toMillis(), TimeUnit.MILLISECONDS);

@@ -138,13 +138,21 @@ final class Connections {
         if (isClosed) {
             request.failure = new SQLException("the backend is closed");
         } else if (borrowers.size() < MAX_BORROWERS) {
-            borrower.start();
-            borrowers.add(borrower);
+            try {
+                borrower.start();
+                borrowers.add(borrower);
+            } catch (OutOfMemoryError e) {
+                request.failure = noThread(e);
+            }
         } else {
             request.failure = new SQLException(
                     MAX_BORROWERS + " attempts to connect have not returned; set the driver's socketTimeout");
         }
         return borrower;
+    }
+
+    private static SQLException noThread(OutOfMemoryError cause) {
+        return new SQLException("this process can start no thread for a connection: " + cause.getMessage(), cause);
     }
 
     private void await(Request request, Duration limit, BooleanSupplier isNeeded) {
@@ -178,8 +186,15 @@ final class Connections {
 
     private void borrow(Request request, Duration limit) {
         Thread self = Thread.currentThread();
-        Future<?> interruption =
-                timer.schedule(self::interrupt, limit.plus(LONGEST_BORROW).toMillis(), TimeUnit.MILLISECONDS);
+        Future<?> interruption;
+        try {
+            interruption =
+                    timer.schedule(self::interrupt, limit.plus(LONGEST_BORROW).toMillis(), TimeUnit.MILLISECONDS);
+        } catch (OutOfMemoryError e) {
+            locked(() -> request.failure = noThread(e));
+            locked(() -> borrowers.remove(self));
+            return;
+        }
         try {
             BorrowedConnection connection = BorrowedConnection.from(
                     database.dataSource(), database.options().connectionTimeout(), timer);

@@ -76,12 +76,14 @@ final class Notifications {
     void add(Subscriber subscriber) {
         lock.lock();
         try {
+            if (thread == null && !isClosed) {
+                // If the start fails, nothing has changed, and the next session tries again.
+                Thread started = Connections.newThread("notifications", this::run);
+                started.start();
+                thread = started;
+            }
             expectsSession = false;
             subscribers.put(subscriber.id(), subscriber);
-            if (thread == null && !isClosed) {
-                thread = Connections.newThread("notifications", this::run);
-                thread.start();
-            }
         } finally {
             lock.unlock();
         }

@@ -92,7 +92,13 @@ public final class ZooKeeperBackend implements Backend {
         SessionConnector opening =
                 new SessionConnector(config.forClient(), capabilities, options, servers, sessions::remove);
         sessions.add(opening);
-        CompletableFuture<Session> session = opening.start();
+        CompletableFuture<Session> session;
+        try {
+            session = opening.start();
+        } catch (OutOfMemoryError noThread) {
+            sessions.remove(opening);
+            throw noThread;
+        }
         if (closed) {
             opening.startClosing();
         }

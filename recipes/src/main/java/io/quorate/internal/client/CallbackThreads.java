@@ -1,7 +1,6 @@
 package io.quorate.internal.client;
 
 import io.quorate.Subscription;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -12,21 +11,16 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The daemon threads of a client. They run the tasks of elections, the callbacks unless the user has brought an
  * executor, and a timer that works without a session. A thread starts when a task needs it, and ends when it has been
- * idle for a while.
+ * idle for a while. Only the timer's thread stays, because it runs the retries while no other thread can start.
  *
  * <p>They have the context class loader of the code that opened the client. The thread that starts one may belong to a
  * backend that has outlived a reload of the application.
  */
 final class CallbackThreads {
-
-    private static final Logger log = EscapingLogger.of(CallbackThreads.class);
-
-    private static final Duration TIMER_LINGERS = Duration.ofSeconds(1);
 
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final ExecutorService executor;
@@ -45,9 +39,11 @@ final class CallbackThreads {
         this.callbacks = new RelayExecutor(executor, retries);
         this.timer = new ScheduledThreadPoolExecutor(
                 1, task -> new CallbackThread(this, task, "quorate-timer-" + ownerName));
-        timer.setKeepAliveTime(TIMER_LINGERS.toMillis(), TimeUnit.MILLISECONDS);
-        timer.allowCoreThreadTimeOut(true);
         timer.setRemoveOnCancelPolicy(true);
+    }
+
+    void startTimer() {
+        timer.prestartCoreThread();
     }
 
     /** Returns the executor for tasks that are usually short. */
@@ -96,10 +92,6 @@ final class CallbackThreads {
         try {
             scheduled = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            return () -> {};
-        } catch (OutOfMemoryError e) {
-            // The task is in the timer's queue all the same.
-            log.warn("No timer thread could be started; the delay ends late, when the next one starts it", e);
             return () -> {};
         }
         return () -> scheduled.cancel(false);

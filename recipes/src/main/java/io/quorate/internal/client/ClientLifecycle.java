@@ -89,6 +89,14 @@ public final class ClientLifecycle {
         return session == null ? delays.schedule(task, delay) : SessionTimer.start(session, task, delay);
     }
 
+    /** Starts the timer's thread, unless the time is virtual. The process may have no thread left later. */
+    public ClientLifecycle start() {
+        if (!sessions.hasVirtualTime()) {
+            threads.startTimer();
+        }
+        return this;
+    }
+
     /** Returns the services for recipes. */
     public RecipeContext context() {
         return context;

@@ -2,6 +2,7 @@ package io.quorate.internal.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
@@ -318,6 +319,10 @@ final class SessionSource {
             // Only the backend knows what is wrong: it may be closed, or belong to another thread.
             opening.failed(new SessionClosedException(
                     "no session can be opened on the backend of this client: " + e.getMessage(), e));
+            return;
+        } catch (OutOfMemoryError e) {
+            // The process may have no thread left for the session.
+            opening.failed(new BackendUnavailableException("no session could be opened: " + e, e));
             return;
         } catch (Throwable e) {
             opening.failed(e);

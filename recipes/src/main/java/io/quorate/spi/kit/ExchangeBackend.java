@@ -78,7 +78,8 @@ public abstract class ExchangeBackend implements Backend {
             throw new IllegalStateException("this backend is closed; create a new one");
         }
         Opening opening = new Opening(options);
-        opening.io.execute(() -> opening.connect(wrapper));
+        // The event loop starts first, because it reports the failure if the other thread cannot start.
+        opening.eventLoop.execute(() -> opening.io.execute(() -> opening.connect(wrapper)));
         return opening.result;
     }
 

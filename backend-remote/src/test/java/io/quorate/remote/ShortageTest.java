@@ -1,0 +1,7 @@
+package io.quorate.remote;
+
+import io.quorate.suite.testing.ShortageContract;
+import io.quorate.support.Full;
+
+@Full
+final class ShortageTest extends ShortageContract implements OnSingleServer {}
