@@ -109,8 +109,9 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns whether this client has a connection to its backend now, for a health check. Never waits. A silent
-     * connection counts until the client gives it up, so use {@link io.quorate.lease.Lease#isHeld()} to check a lock.
+     * Returns whether this client has a connection to its backend now, for a health check. Never waits. It is false
+     * once the backend has not confirmed the session for so long that it may have expired, even if the connection looks
+     * open. Use {@link io.quorate.lease.Lease#isHeld()} to check a lock.
      *
      * <p>If the client has no session, as after a lazy start or an expiry, this call begins to open one. So a later
      * call sees the backend's return, even if the application is idle. A closed client is not connected.
@@ -120,7 +121,10 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         if (session == null) {
             context.session();
         }
-        return session != null && session.state() == SessionState.CONNECTED && !context.isClosed();
+        return session != null
+                && session.state() == SessionState.CONNECTED
+                && session.provenUntilNanos() - session.ticker().nanos() > 0
+                && !context.isClosed();
     }
 
     /** Returns the operations for operators and their tools. */

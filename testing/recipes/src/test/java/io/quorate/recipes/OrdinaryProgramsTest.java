@@ -9,6 +9,8 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.config.InvalidConfigException;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.recipe.ModelClients;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,6 +100,21 @@ final class OrdinaryProgramsTest extends ModelClients {
 
         await(client.closeAsync());
         assertThat(client.isConnected()).isFalse();
+    }
+
+    @Test
+    void healthCheckFailsOnceTheSessionIsNotProven() {
+        Quorate client = open("a");
+        Session session = session(client);
+
+        // The client's threads do not run, so they cannot report a lost connection.
+        fixture().pause(session, MINUTE.multipliedBy(2));
+        time().advance(MINUTE);
+
+        assertThat(session.state()).isEqualTo(SessionState.CONNECTED);
+        assertThat(client.isConnected()).isFalse();
+        time().advance(MINUTE);
+        eventually(client::isConnected, "it opens another session");
     }
 
     @Test
