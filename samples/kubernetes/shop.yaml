@@ -55,9 +55,12 @@ spec:
             - {name: MANAGEMENT_ENDPOINT_HEALTH_PROBES_ENABLED, value: "true"}
             - {name: MANAGEMENT_ENDPOINT_HEALTH_SHOWDETAILS, value: always}
             - {name: MANAGEMENT_ENDPOINTS_WEB_EXPOSURE_INCLUDE, value: "health,prometheus"}
+            # A full heap can leave a client that never recovers, so the JVM exits then.
             # By default the JVM keeps the former address of a pod for 30 seconds.
             - name: JDK_JAVA_OPTIONS
-              value: -XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=1
+              value: >-
+                -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError
+                -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=1
           ports:
             - {name: http, containerPort: 8080}
             - {name: management, containerPort: 8081}
