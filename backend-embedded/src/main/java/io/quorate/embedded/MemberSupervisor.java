@@ -176,7 +176,10 @@ final class MemberSupervisor extends Supervisor {
             }
             Optional<String> failure = known.status().failure();
             if (failure.isPresent()) {
-                throw new BackendUnavailableException("member " + config.id() + " has halted: " + failure.get(), null);
+                throw new BackendUnavailableException(
+                        "member " + config.id() + " has halted: " + failure.get()
+                                + "; remove that cause, and restart the process",
+                        null);
             }
             return serving;
         } finally {

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -47,6 +48,28 @@ final class HaltTest {
             ensemble.eventually(() -> ensemble.alerts(1).toString().contains("without a reserve"), "another alert");
             await().atMost(MemberTrio.LIMIT).ignoreExceptions().untilAsserted(() -> ensemble.write("a", "1"));
             assertThat(ensemble.read("a")).contains("1");
+        }
+    }
+
+    @Test
+    void openClientLearnsWhyTheMemberHalted() throws InterruptedException {
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1).start()) {
+            Quorate client = Quorate.open(ensemble.backend());
+            ensemble.host().onLoop(() -> {
+                ensemble.host().members().forEach(member -> member.halt("Too many open files"));
+                return true;
+            });
+
+            List<ThrowingCallable> calls = List.of(
+                    () -> client.lock("orders").tryAcquire(),
+                    () -> client.lock("orders").acquire(),
+                    () -> client.configPublisher("pool").status());
+            for (ThrowingCallable call : calls) {
+                assertThatThrownBy(call)
+                        .hasMessageContainingAll("member 1 has halted", "Too many open files", "restart the process")
+                        .isInstanceOf(BackendUnavailableException.class);
+            }
+            client.closeAsync();
         }
     }
 

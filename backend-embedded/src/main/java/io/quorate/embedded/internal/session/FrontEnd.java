@@ -1,5 +1,6 @@
 package io.quorate.embedded.internal.session;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.embedded.internal.member.HeapBudget;
 import io.quorate.embedded.internal.member.Lifecycle;
 import io.quorate.embedded.internal.member.Member;
@@ -224,12 +225,19 @@ public final class FrontEnd {
         return members.get().stream().anyMatch(member -> member.lifecycle() == Lifecycle.RUNNING);
     }
 
-    /** Returns a member that has halted, if all members in this process have. */
-    Optional<Member> haltedMember() {
+    /** Returns the exception for callers, if all members in this process have halted. */
+    Optional<BackendUnavailableException> haltFailure() {
         List<Member> all = members.get();
         return all.stream().allMatch(member -> member.lifecycle() == Lifecycle.HALTED)
-                ? all.stream().findFirst()
+                ? all.stream().findFirst().map(FrontEnd::halted)
                 : Optional.empty();
+    }
+
+    private static BackendUnavailableException halted(Member member) {
+        return new BackendUnavailableException(
+                "member " + member.id() + " has halted: " + member.failure()
+                        + "; remove that cause, and restart the process",
+                member.failure());
     }
 
     /**

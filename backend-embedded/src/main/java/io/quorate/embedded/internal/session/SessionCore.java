@@ -105,6 +105,9 @@ final class SessionCore {
     private void attach() {
         Member member = frontEnd.servingMember(link.seen);
         if (member == null) {
+            if (!link.isEmpty()) {
+                frontEnd.haltFailure().ifPresent(link::failWithoutEffect);
+            }
             askWhetherStale();
             attachAfter(FrontEnd.RETRY_DELAY);
         } else if (member.state().session(session.id().value()).isEmpty()) {

@@ -440,13 +440,26 @@ final class SessionLink implements Serving.Client {
     void failStale(RuntimeException stale, RuntimeException unknown) {
         for (SessionOperation<?> operation : List.copyOf(waiting)) {
             if (operation.mayFail()) {
-                waiting.remove(operation);
-                outbox.release(operation.bytes);
-                fail(operation, stale);
+                drop(operation, stale);
             } else if (operation.isOfUnknownOutcome()) {
                 fail(operation, unknown);
             }
         }
+    }
+
+    /** Fails the waiting operations that cannot have had an effect. */
+    void failWithoutEffect(RuntimeException failure) {
+        for (SessionOperation<?> operation : List.copyOf(waiting)) {
+            if (operation.mayFail()) {
+                drop(operation, failure);
+            }
+        }
+    }
+
+    private void drop(SessionOperation<?> operation, RuntimeException failure) {
+        waiting.remove(operation);
+        outbox.release(operation.bytes);
+        fail(operation, failure);
     }
 
     List<SessionOperation<?>> removeAll() {

@@ -68,13 +68,6 @@ final class SessionOpening {
                         null);
     }
 
-    private static QuorateException halted(Member member) {
-        return new BackendUnavailableException(
-                "member " + member.id() + " has halted: " + member.failure()
-                        + "; remove that cause, and start it again",
-                member.failure());
-    }
-
     /** Polls until the attempt is over. A new version of the asked member means that it has lost the request. */
     private void ask() {
         if (over) {
@@ -90,7 +83,7 @@ final class SessionOpening {
                 request(asked);
             } else if (startFailure.isDone() && Blocking.join(startFailure) == null) {
                 // Report a halted member only after a successful start. A failed start has a better exception.
-                frontEnd.haltedMember().map(SessionOpening::halted).ifPresent(this::fail);
+                frontEnd.haltFailure().ifPresent(this::fail);
             }
         }
         frontEnd.after(FrontEnd.RETRY_DELAY, this::ask);
