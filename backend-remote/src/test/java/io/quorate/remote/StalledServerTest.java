@@ -14,6 +14,9 @@ import io.quorate.spi.SessionState;
 import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -72,6 +75,47 @@ final class StalledServerTest {
         first.delay(Duration.ofMillis(1_500));
         second.delay(Duration.ofMillis(1_500));
         openWithLongTimeout(1);
+    }
+
+    @Full
+    @Test
+    void silentReconnectionToOneAddressEndsWhileProven() throws Exception {
+        InetSocketAddress address = first.address();
+        try (Backend backend = ZooKeeperBackend.create(
+                        ZooKeeperOptions.builder(first.connectString()).build());
+                Session session = backend.open(
+                                SessionOptions.builder("ana").timeout(TIMEOUT).build())
+                        .get()) {
+            first.close();
+
+            try (ServerSocket silent = new ServerSocket(address.getPort(), 0, address.getAddress());
+                    Socket attempt = silent.accept()) {
+                assertThat(attempt.getInputStream().readAllBytes()).hasSizeGreaterThan("srvr".length());
+            }
+
+            assertThat(session.provenUntilNanos() - session.ticker().nanos()).isPositive();
+        }
+    }
+
+    @Full
+    @Test
+    void onlyServerThatAlwaysNeedsSixSecondsIsReachedAgain() throws Exception {
+        first.delay(Duration.ofSeconds(3));
+        ZooKeeperOptions patient = ZooKeeperOptions.builder(first.connectString())
+                .connectionTimeout(TIMEOUT)
+                .build();
+        try (Backend backend = ZooKeeperBackend.create(patient);
+                Session session = backend.open(
+                                SessionOptions.builder("ana").timeout(TIMEOUT).build())
+                        .get()) {
+            for (int i = 0; i < 2; i++) {
+                first.dropConnections();
+
+                await().atMost(TIMEOUT).until(() -> session.state() == SessionState.SUSPENDED);
+                await().atMost(TIMEOUT).until(() -> session.state() == SessionState.CONNECTED);
+            }
+            first.delay(Duration.ZERO);
+        }
     }
 
     private void openWithLongTimeout(int sessions) {

@@ -46,7 +46,12 @@ public final class Connection {
     Connection(CuratorSettings settings, Duration sessionTimeout, Watcher watcher) {
         CuratorFrameworkFactory.Builder builder = settings.given();
         ZKClientConfig client = clientConfig(settings);
-        handle = new PinnedHandle(builder.getZookeeperFactory(), watcher, client, millis(settings.connectionTimeout()));
+        handle = new PinnedHandle(
+                builder.getZookeeperFactory(),
+                watcher,
+                client,
+                millis(settings.connectionTimeout()),
+                settings.options().ticker());
         CuratorFrameworkFactory.Builder own = settings.newBuilder();
         logins = own.getAuthInfos();
         curator = own.sessionTimeoutMs(millis(sessionTimeout))

@@ -2,8 +2,10 @@ package io.quorate.remote.internal.session;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.BackendText;
 import java.io.IOException;
+import java.net.InetAddress;
 import org.apache.curator.utils.DefaultZookeeperFactory;
 import org.apache.curator.utils.ZookeeperFactory;
 import org.apache.zookeeper.WatchedEvent;
@@ -34,13 +36,20 @@ final class PinnedHandle implements ZookeeperFactory {
     private final Watcher watcher;
     private final ZKClientConfig clientConfig;
     private final int connectionTimeoutMillis;
+    private final Ticker ticker;
     private volatile @Nullable ZooKeeper zooKeeper;
     private volatile String servers = "";
 
     /** Null if the user's factory has created the handle. */
     private volatile @Nullable ServerRotation rotation;
 
-    PinnedHandle(ZookeeperFactory delegate, Watcher watcher, ZKClientConfig clientConfig, int connectionTimeoutMillis) {
+    PinnedHandle(
+            ZookeeperFactory delegate,
+            Watcher watcher,
+            ZKClientConfig clientConfig,
+            int connectionTimeoutMillis,
+            Ticker ticker) {
+        this.ticker = ticker;
         this.delegate = delegate;
         this.watcher = watcher;
         this.clientConfig = clientConfig;
@@ -54,7 +63,12 @@ final class PinnedHandle implements ZookeeperFactory {
         if (delegate.getClass() != DefaultZookeeperFactory.class) {
             return pin(delegate.newZooKeeper(connectString, sessionTimeout, observed(curator), false, clientConfig));
         }
-        ServerRotation own = new ServerRotation(connectString, sessionTimeout, connectionTimeoutMillis);
+        ServerRotation own = new ServerRotation(
+                connectString,
+                () -> grantedOr(sessionTimeout),
+                connectionTimeoutMillis,
+                InetAddress::getAllByName,
+                ticker);
         rotation = own;
         return pin(new ZooKeeper(connectString, sessionTimeout, observed(curator), false, own, clientConfig));
     }
@@ -68,6 +82,12 @@ final class PinnedHandle implements ZookeeperFactory {
             @Nullable ZKClientConfig ofBuilder)
             throws Exception {
         return newZooKeeper(connectString, sessionTimeout, curator, canBeReadOnly);
+    }
+
+    /** Returns the session timeout that the client divides among the servers. */
+    private int grantedOr(int requestedMillis) {
+        ZooKeeper handle = zooKeeper;
+        return handle == null ? requestedMillis : handle.getSessionTimeout();
     }
 
     private Watcher observed(Watcher curator) {
@@ -96,14 +116,17 @@ final class PinnedHandle implements ZookeeperFactory {
     /** Opens another session with the same TLS and SASL settings, if possible on another server. */
     ZooKeeper openSecond(Watcher second) throws IOException {
         ServerRotation own = rotation;
+        int timeoutMillis = Math.min(zooKeeper().getSessionTimeout(), PROBE_TIMEOUT_MILLIS);
         return own == null
                 // The current server is unknown. A short timeout makes the client skip it if it is silent.
                 ? new ZooKeeper(
                         servers, SHORT_TIMEOUT_MILLIS, second, zooKeeper().getClientConfig())
                 : new ZooKeeper(
                         own.otherServers(),
-                        Math.min(zooKeeper().getSessionTimeout(), PROBE_TIMEOUT_MILLIS),
+                        timeoutMillis,
                         second,
+                        false,
+                        own.forProbe(timeoutMillis),
                         zooKeeper().getClientConfig());
     }
 

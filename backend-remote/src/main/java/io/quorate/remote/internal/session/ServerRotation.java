@@ -2,16 +2,23 @@ package io.quorate.remote.internal.session;
 
 import com.google.common.math.IntMath;
 import com.google.common.net.HostAndPort;
+import io.quorate.spi.Ticker;
 import java.io.IOException;
 import java.math.RoundingMode;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.HostProvider;
 import org.apache.zookeeper.client.StaticHostProvider;
+import org.apache.zookeeper.client.StaticHostProvider.Resolver;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,19 +27,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerRotation implements HostProvider {
 
-    /** The longest time that a server has to accept a reconnection. */
+    /** The longest time that a server has to accept a reconnection, unless the only server is slow. */
     private static final int LONGEST_WAIT_MILLIS = 5_000;
 
     private final HostProvider delegate;
-    private final int sessionTimeoutMillis;
+    private final IntSupplier sessionTimeoutMillis;
+    private final Resolver names;
+    private final Ticker ticker;
     private final int firstWaitMillis;
     private volatile List<InetSocketAddress> servers;
     private volatile @Nullable InetSocketAddress current;
+    private volatile long attemptBeganNanos;
     private volatile boolean leaving;
 
-    ServerRotation(String connectString, int sessionTimeoutMillis, int connectionTimeoutMillis) {
+    ServerRotation(
+            String connectString,
+            IntSupplier sessionTimeoutMillis,
+            int connectionTimeoutMillis,
+            Resolver names,
+            Ticker ticker) {
+        this.names = names;
+        this.ticker = ticker;
         this.servers = new ConnectStringParser(connectString).getServerAddresses();
-        this.delegate = new StaticHostProvider(servers);
+        this.delegate = new StaticHostProvider(servers, this::resolve);
         this.sessionTimeoutMillis = sessionTimeoutMillis;
         this.firstWaitMillis = Math.max(LONGEST_WAIT_MILLIS, connectionTimeoutMillis / 2);
     }
@@ -41,18 +58,52 @@ final class ServerRotation implements HostProvider {
      * Returns an inflated number of servers. ZooKeeper's client uses it only to divide the session timeout, and waits
      * that long for each server. A third of the timeout, spent on a frozen server, would cost the session its leases.
      * The first connection needs a write, which may be slow, so it gets up to half of the connection timeout.
+     *
+     * <p>The client asks at its start, and whenever a server has just accepted it. A single server has no substitute,
+     * so it gets the client's usual wait at first, and then up to twice the time that it has just needed.
      */
     @Override
     public int size() {
-        int wait = current == null ? firstWaitMillis : LONGEST_WAIT_MILLIS;
-        return distinctServers().size() == 1
-                ? delegate.size()
-                : Math.max(delegate.size(), IntMath.divide(sessionTimeoutMillis, wait, RoundingMode.CEILING));
+        return Math.max(
+                delegate.size(), IntMath.divide(sessionTimeoutMillis.getAsInt(), waitMillis(), RoundingMode.CEILING));
+    }
+
+    private int waitMillis() {
+        if (distinctServers().size() > 1) {
+            return current == null ? firstWaitMillis : LONGEST_WAIT_MILLIS;
+        }
+        if (current == null) {
+            return Integer.MAX_VALUE;
+        }
+        Duration needed = Duration.ofNanos(ticker.nanos() - attemptBeganNanos);
+        return Math.max(LONGEST_WAIT_MILLIS, Connection.millis(needed.multipliedBy(2)));
+    }
+
+    /** Leaves out the current address of a single name. The client draws one at random, and might draw it again. */
+    private InetAddress[] resolve(String name) throws UnknownHostException {
+        InetAddress[] all = names.getAllByName(name);
+        InetSocketAddress excluded = current;
+        if (excluded == null || distinctServers().size() > 1) {
+            return all;
+        }
+        InetAddress[] others = Arrays.stream(all)
+                .filter(each -> !each.equals(excluded.getAddress()))
+                .toArray(InetAddress[]::new);
+        return others.length == 0 ? all : others;
+    }
+
+    /** Returns the servers for a second session, which begins with another address than the current one if it can. */
+    ServerRotation forProbe(int timeoutMillis) {
+        ServerRotation probe = new ServerRotation(otherServers(), () -> timeoutMillis, 0, names, ticker);
+        probe.current = current;
+        probe.attemptBeganNanos = ticker.nanos();
+        return probe;
     }
 
     @Override
     public InetSocketAddress next(long spinDelay) {
         InetSocketAddress next = delegate.next(spinDelay);
+        attemptBeganNanos = ticker.nanos();
         current = next;
         return next;
     }
