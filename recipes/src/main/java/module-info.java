@@ -34,7 +34,8 @@ module io.quorate.recipes {
     exports io.quorate.breaker;
     exports io.quorate.breaker.guard;
     exports io.quorate.breaker.internal.sharing to
-            io.quorate.resilience4j;
+            io.quorate.resilience4j,
+            io.quorate.spring;
     exports io.quorate.config;
     exports io.quorate.config.jackson;
     exports io.quorate.group;

@@ -150,8 +150,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
     /**
      * Returns this client's circuit breaker of the given name. It shares its trial calls with those of the same name,
-     * backend and namespace. If this client has none, starts one with the default options. {@link CircuitBreaker#of}
-     * takes others, and says when this method waits.
+     * backend and namespace. If this client has none, starts one with the default options, or with those of Spring's
+     * properties. {@link CircuitBreaker#of} takes others, and says when this method waits.
      *
      * @throws SessionClosedException if this client is closed
      */

@@ -55,7 +55,8 @@ public @interface Locked {
 
     /**
      * Returns the name of a method of the same bean that runs instead, without the lock, if the lock is busy. It has
-     * the same return type and the same parameters, but none for a lease. By default, the call throws
+     * the same return type and the same parameters, but none for a lease. Its annotations, such as
+     * {@code @Transactional}, apply unless it is private or final. By default, the call throws
      * {@link LockBusyException}.
      */
     String fallback() default "";

@@ -19,6 +19,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "com.zaxxer.hikari",
                 "io.quorate",
                 "io.quorate.breaker",
+                "io.quorate.breaker.internal.sharing",
                 "io.quorate.config",
                 "io.quorate.embedded",
                 "io.quorate.job",

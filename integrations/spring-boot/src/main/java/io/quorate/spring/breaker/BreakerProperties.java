@@ -4,6 +4,7 @@ import static io.quorate.internal.Printable.printable;
 
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.breaker.CircuitBreakerOptions.SlidingWindowType;
+import io.quorate.breaker.internal.sharing.BreakerRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -23,12 +24,13 @@ import org.springframework.core.env.Environment;
 /**
  * The properties of circuit breakers. Binding fails if a value is out of range.
  *
- * @param defaults Options of all breakers.
- * @param instances Options by the name of a breaker, which take precedence over the defaults.
+ * @param defaults Options of all breakers to which the code gives no options of their own.
+ * @param instances Options by the name of a breaker, which take precedence over the defaults and the code.
  */
 @ConfigurationProperties(prefix = BreakerProperties.PREFIX, ignoreUnknownFields = false)
 record BreakerProperties(
-        @DefaultValue Options defaults, @DefaultValue Map<String, Options> instances) {
+        @DefaultValue Options defaults, @DefaultValue Map<String, Options> instances)
+        implements BreakerRegistry.Configuration {
 
     static final String PREFIX = "quorate.breakers";
 
@@ -52,8 +54,17 @@ record BreakerProperties(
         return Binder.get(environment).bindOrCreate(PREFIX, Bindable.of(BreakerProperties.class), strict);
     }
 
+    /** Options from the code replace the defaults, as they do in the registry of Resilience4j. */
+    @Override
+    public CircuitBreakerOptions optionsOf(String name, @Nullable CircuitBreakerOptions ofCode) {
+        CircuitBreakerOptions base = ofCode != null
+                ? ofCode
+                : defaults.applyTo(CircuitBreakerOptions.builder()).build();
+        return named(name).map(own -> own.applyTo(base.toBuilder()).build()).orElse(base);
+    }
+
     /** Returns the options of a name, or else those of a name that differs only in case and punctuation. */
-    Optional<Options> named(String name) {
+    private Optional<Options> named(String name) {
         return Optional.ofNullable(instances.get(name))
                 .or(() -> instances.keySet().stream()
                         .filter(key -> relaxed(key).equals(relaxed(name)))

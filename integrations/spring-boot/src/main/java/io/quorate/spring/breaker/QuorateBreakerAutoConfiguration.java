@@ -11,10 +11,12 @@ import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
-/** Creates {@link CircuitBreakers}. With Spring Cloud Context, its breakers follow a refresh. */
+/**
+ * Applies the properties below {@code quorate.breakers} to {@link Quorate#circuitBreaker}. With Spring Cloud Context,
+ * the breakers follow a refresh.
+ */
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
 @ConditionalOnProperty(name = "quorate.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(BreakerProperties.class)
@@ -23,15 +25,17 @@ public final class QuorateBreakerAutoConfiguration {
     QuorateBreakerAutoConfiguration() {}
 
     @Bean
-    @Lazy(false)
-    CircuitBreakers quorateCircuitBreakers(Quorate quorate, BreakerProperties properties) {
-        return new CircuitBreakers(quorate, properties);
+    static BreakerConfigurer quorateBreakerConfigurer(Environment environment) {
+        return new BreakerConfigurer(environment);
     }
 
-    /** Runs after the application's beans, which may start a breaker with options of their own. */
+    /**
+     * Starts the breakers that properties name, so that their first call does not wait for the backend. Runs after the
+     * application's beans, which may start a breaker with options of their own.
+     */
     @Bean
-    SmartInitializingSingleton quorateNamedBreakers(CircuitBreakers breakers) {
-        return breakers::startNamed;
+    SmartInitializingSingleton quorateNamedBreakers(Quorate quorate, BreakerConfigurer configurer) {
+        return () -> configurer.configure(quorate).instances().keySet().forEach(quorate::circuitBreaker);
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -40,8 +44,8 @@ public final class QuorateBreakerAutoConfiguration {
 
         @Bean
         ApplicationListener<EnvironmentChangeEvent> quorateBreakerRefresh(
-                CircuitBreakers breakers, Environment environment) {
-            return event -> breakers.refresh(environment);
+                Quorate quorate, BreakerConfigurer configurer) {
+            return event -> configurer.refresh(quorate);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.spring.breaker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.testing.junit.VirtualEnsemble;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,12 +19,10 @@ public final class BreakerCalls {
     public static void callWith(String property, String value) {
         MockEnvironment environment = new MockEnvironment();
         environment.getPropertySources().addFirst(new MapPropertySource("test", Map.of(property, value)));
-        BreakerProperties properties = BreakerProperties.of(environment);
         try (VirtualEnsemble ensemble = VirtualEnsemble.start(1)) {
-            new CircuitBreakers(ensemble.client("shop").quorate(), properties)
-                    .get("bank")
-                    .acquirePermission()
-                    .onError(new IOException());
+            Quorate quorate = ensemble.client("shop").quorate();
+            new BreakerConfigurer(environment).configure(quorate);
+            quorate.circuitBreaker("bank").acquirePermission().onError(new IOException());
             ensemble.clock().advance(Duration.ofSeconds(2));
             assertThat(ensemble.uncaught()).isEmpty();
         }

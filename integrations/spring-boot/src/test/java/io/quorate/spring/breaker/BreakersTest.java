@@ -40,7 +40,7 @@ final class BreakersTest {
     }
 
     private static CircuitBreakerOptions options(ApplicationContext context, String name) {
-        return context.getBean(CircuitBreakers.class).get(name).options();
+        return context.getBean(Quorate.class).circuitBreaker(name).options();
     }
 
     @Test
@@ -83,8 +83,7 @@ final class BreakersTest {
                         "defaults.record-exceptions=java.io.IOException",
                         "instances.bank.ignore-exceptions[0]=java.io.EOFException")
                 .run(context -> {
-                    CircuitBreaker breaker =
-                            context.getBean(CircuitBreakers.class).get("bank");
+                    CircuitBreaker breaker = context.getBean(Quorate.class).circuitBreaker("bank");
                     Stream.of(new ConnectException(), new EOFException(), new IllegalStateException())
                             .forEach(failure -> breaker.acquirePermission().onError(failure));
                     assertThat(breaker.view().window()).isEqualTo(new CircuitBreaker.CallCounts(2, 1, 0));
@@ -117,14 +116,44 @@ final class BreakersTest {
 
     @Test
     void breakerOfTheApplicationKeepsItsOtherOptions() {
-        with("defaults.permitted-number-of-calls-in-half-open-state=9").run(context -> {
+        with("defaults.slow-call-rate-threshold=30", "instances.own.permitted-number-of-calls-in-half-open-state=9")
+                .withUserConfiguration(EarlyUser.class)
+                .run(context -> {
+                    assertThat(options(context, "own"))
+                            .returns(10.0, CircuitBreakerOptions::slowCallRateThreshold)
+                            .returns(9, CircuitBreakerOptions::permittedNumberOfCallsInHalfOpenState);
+                });
+    }
+
+    /** Asks for its breakers while the application starts. */
+    static final class EarlyUser {
+        final CircuitBreakerOptions ofMail;
+
+        EarlyUser(Quorate quorate) {
+            ofMail = quorate.circuitBreaker("mail").options();
             CircuitBreaker.of(
-                    context.getBean(Quorate.class),
+                    quorate,
                     "own",
                     CircuitBreakerOptions.builder().slowCallRateThreshold(10).build());
-            assertThat(options(context, "own"))
-                    .returns(10.0, CircuitBreakerOptions::slowCallRateThreshold)
-                    .returns(9, CircuitBreakerOptions::permittedNumberOfCallsInHalfOpenState);
+        }
+    }
+
+    @Test
+    void defaultsReachABreakerInAConstructor() {
+        with("defaults.failure-rate-threshold=30")
+                .withUserConfiguration(EarlyUser.class)
+                .run(context -> assertThat(
+                                context.getBean(EarlyUser.class).ofMail.failureRateThreshold())
+                        .isEqualTo(30));
+    }
+
+    @Test
+    void refreshKeepsTheOptionsThatTheCodeHasSet() {
+        with("defaults.failure-rate-threshold=30").run(context -> {
+            CircuitBreaker mail = context.getBean(Quorate.class).circuitBreaker("mail");
+            mail.reconfigure(mail.options().toBuilder().failureRateThreshold(70).build());
+            changeBank(context, "failure-rate-threshold", "20");
+            assertThat(mail.options().failureRateThreshold()).isEqualTo(70);
         });
     }
 
@@ -139,8 +168,7 @@ final class BreakersTest {
         application
                 .withConfiguration(AutoConfigurations.of(ConfigurationPropertiesRebinderAutoConfiguration.class))
                 .run(context -> {
-                    CircuitBreaker breaker =
-                            context.getBean(CircuitBreakers.class).get("bank");
+                    CircuitBreaker breaker = context.getBean(Quorate.class).circuitBreaker("bank");
                     changeBank(context, "permitted-number-of-calls-in-half-open-state", "9");
                     assertThat(breaker.options().permittedNumberOfCallsInHalfOpenState())
                             .isEqualTo(9);

@@ -1,14 +1,15 @@
 package io.quorate.spring.breaker;
 
+import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreakerOpenException;
 import java.util.concurrent.Callable;
 
 /** The circuit breaker example of the Spring Boot guide. */
-record Checkout(CircuitBreakers breakers) {
+record Checkout(Quorate quorate) {
 
     String pay(Callable<String> bank) throws Exception {
         try {
-            return breakers.get("bank").execute(bank::call);
+            return quorate.circuitBreaker("bank").execute(bank::call);
         } catch (CircuitBreakerOpenException e) {
             return "Pay later";
         }

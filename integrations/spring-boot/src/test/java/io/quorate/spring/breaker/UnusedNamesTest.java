@@ -25,9 +25,9 @@ final class UnusedNamesTest {
                             "quorate.breakers.defaults.consecutive-failure-threshold=7",
                             "quorate.breakers.instances.bank.consecutive-failure-threshold=9")
                     .applyTo(environment);
-            CircuitBreakers breakers = new CircuitBreakers(quorate, BreakerProperties.of(environment));
-            breakers.startNamed();
-            WeakReference<CircuitBreaker> unused = new WeakReference<>(breakers.get(URL));
+            new BreakerConfigurer(environment).configure(quorate);
+            quorate.circuitBreaker("bank");
+            WeakReference<CircuitBreaker> unused = new WeakReference<>(quorate.circuitBreaker(URL));
 
             await().pollInSameThread().atMost(Duration.ofSeconds(30)).until(() -> {
                 ensemble.clock().advance(Duration.ofMinutes(10));
@@ -35,11 +35,10 @@ final class UnusedNamesTest {
                 return unused.get() == null;
             });
 
-            assertThat(CircuitBreaker.allOf(quorate))
-                    .extracting(CircuitBreaker::name)
-                    .containsExactly("bank");
-            breakers.refresh(new MockEnvironment());
-            assertThat(breakers.get(URL).options().consecutiveFailureThreshold())
+            assertThat(quorate.circuitBreaker("bank").options().consecutiveFailureThreshold())
+                    .isEqualTo(9);
+            new BreakerConfigurer(new MockEnvironment()).refresh(quorate);
+            assertThat(quorate.circuitBreaker(URL).options().consecutiveFailureThreshold())
                     .isZero();
         }
     }

@@ -2,7 +2,7 @@ package io.quorate.spring.cloud;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.spring.breaker.CircuitBreakers;
+import io.quorate.Quorate;
 import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -53,8 +53,8 @@ final class WithoutSpringCloudTest {
                         .withConfiguration(AutoConfigurations.of(starter))
                         .withPropertyValues(
                                 "quorate.uri=embedded:", "quorate.breakers.defaults.minimum-number-of-calls=9")
-                        .run(context -> assertThat(context.getBean(CircuitBreakers.class)
-                                        .get("bank")
+                        .run(context -> assertThat(context.getBean(Quorate.class)
+                                        .circuitBreaker("bank")
                                         .options()
                                         .minimumNumberOfCalls())
                                 .isEqualTo(9));

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Quorate;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.Leadership;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,35 @@ public final class QuorateLeaderInitiator implements SmartLifecycle, Application
     @Override
     public int getPhase() {
         return PHASE;
+    }
+
+    /**
+     * Returns a view of this instance's role that follows all its terms, so you may keep it. It does not lead before
+     * the start or after the stop. Any thread may call its methods, which never wait.
+     */
+    public Context getContext() {
+        return new Context() {
+            @Override
+            public boolean isLeader() {
+                return currentTerm().isPresent();
+            }
+
+            @Override
+            public void yield() {
+                currentTerm().ifPresent(Leadership::stepDown);
+            }
+
+            @Override
+            public String getRole() {
+                return candidate.getRole();
+            }
+        };
+    }
+
+    private Optional<Leadership> currentTerm() {
+        return Optional.ofNullable(election.get())
+                .flatMap(LeaderElection::leadership)
+                .filter(term -> !term.shouldStop());
     }
 
     private void lead(Leadership leadership) throws InterruptedException {

@@ -8,13 +8,18 @@ import io.quorate.testing.junit.QuorateTest;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.springframework.context.ApplicationEventPublisherAware;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.leader.event.AbstractLeaderEvent;
 import org.springframework.integration.leader.event.OnGrantedEvent;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+import org.springframework.integration.support.locks.DefaultLockRegistry;
 
 /** Runs two instances of an application. These tests run on the oldest supported version, too. */
 @QuorateTest
@@ -72,6 +77,32 @@ final class QuorateLeaderInitiatorTest {
         expect("revoked from ana");
         expect("granted to ana");
         context.close();
+    }
+
+    @Test
+    void contextBehavesAsThatOfSpringsInitiator(Quorate ana) throws InterruptedException {
+        DefaultCandidate candidate = new DefaultCandidate("ana", "orders");
+        LockRegistryLeaderInitiator control = new LockRegistryLeaderInitiator(new DefaultLockRegistry(), candidate);
+        checkContext(control, control::getContext);
+        QuorateLeaderInitiator initiator = new QuorateLeaderInitiator(ana, candidate);
+        Context kept = initiator.getContext();
+        checkContext(initiator, () -> kept);
+    }
+
+    private <T extends Lifecycle & ApplicationEventPublisherAware> void checkContext(
+            T initiator, Supplier<Context> context) throws InterruptedException {
+        initiator.setApplicationEventPublisher(
+                event -> events.add("leads: " + context.get().isLeader()));
+        assertThat(context.get().isLeader()).isFalse();
+        assertThat(context.get().getRole()).isEqualTo("orders");
+        context.get().yield();
+        initiator.start();
+        expect("leads: true");
+        context.get().yield();
+        expect("leads: false");
+        expect("leads: true");
+        initiator.stop();
+        expect("leads: false");
     }
 
     /** Otherwise, an instance that cannot do its work would lead for ever. */

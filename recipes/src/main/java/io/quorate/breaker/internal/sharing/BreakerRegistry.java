@@ -39,9 +39,21 @@ public final class BreakerRegistry {
     private static final int MAX_KEPT = 10_000;
     private static final int MAX_REMEMBERED = 1_000;
 
-    /** The options with which a breaker began, and its latest ones. */
-    private record Settings(CircuitBreakerOptions first, CircuitBreakerOptions latest) {}
+    /** Options from outside the application's code, such as Spring's properties. Immutable. */
+    public interface Configuration {
+        /**
+         * Returns the options of a breaker. Must not block or throw.
+         *
+         * @param ofCode null if the code has asked for the breaker only by its name
+         */
+        CircuitBreakerOptions optionsOf(String name, @Nullable CircuitBreakerOptions ofCode);
+    }
 
+    /** The options that the code has given a breaker at its start, and with its last {@code reconfigure}, if any. */
+    record Settings(
+            @Nullable CircuitBreakerOptions first, @Nullable CircuitBreakerOptions latest) {}
+
+    private volatile Configuration configuration = (name, ofCode) -> Objects.requireNonNullElse(ofCode, DEFAULTS);
     private final RecipeContext context;
     private final BreakerWatch watch;
     private final Map<String, WeakReference<SharedCircuitBreaker>> byName = new ConcurrentHashMap<>();
@@ -90,7 +102,9 @@ public final class BreakerRegistry {
         context.ensureNotClosed();
         SharedCircuitBreaker found = find(byName, written);
         SharedCircuitBreaker breaker = found != null ? found : watch.lock().call(() -> create(written, options));
-        if (options != null && !options.equalsWithoutPredicates(breaker.firstOptions())) {
+        if (options != null
+                && !options.equalsWithoutPredicates(
+                        Objects.requireNonNullElse(breaker.settings().first(), DEFAULTS))) {
             throw new IllegalArgumentException(
                     printable(breaker + " exists in this client with other options; use reconfigure to change them"));
         }
@@ -109,11 +123,10 @@ public final class BreakerRegistry {
         String name = written.startsWith("/")
                 ? RecipeKeys.nameOf(RecipeRoots.BREAKERS, root).orElse(written)
                 : written;
-        CircuitBreakerOptions given = Objects.requireNonNullElse(options, DEFAULTS);
-        Settings settings = remembered.getOrDefault(name, new Settings(given, given));
-        SharedCircuitBreaker breaker = new SharedCircuitBreaker(name, root, this, watch, settings.first());
+        Settings settings = remembered.getOrDefault(name, new Settings(options, null));
+        SharedCircuitBreaker breaker = new SharedCircuitBreaker(name, root, this, watch, settings);
         watch.add(breaker.sharing());
-        breaker.reconfigure(settings.latest());
+        keepUnderLock(breaker);
         WeakReference<SharedCircuitBreaker> reference = new WeakReference<>(breaker);
         byRoot.put(root, reference);
         byName.put(written, reference);
@@ -123,6 +136,18 @@ public final class BreakerRegistry {
     private static <K> @Nullable SharedCircuitBreaker find(Map<K, WeakReference<SharedCircuitBreaker>> map, K key) {
         WeakReference<SharedCircuitBreaker> reference = map.get(key);
         return reference == null ? null : reference.get();
+    }
+
+    /** Applies a configuration to all present and future breakers, unless it equals the last one. */
+    public void configure(Configuration next) {
+        if (!next.equals(configuration)) {
+            configuration = next;
+            all().forEach(breaker -> ((SharedCircuitBreaker) breaker).followConfiguration());
+        }
+    }
+
+    Configuration configuration() {
+        return configuration;
     }
 
     /** Returns the breakers that are still reachable. */
@@ -147,9 +172,9 @@ public final class BreakerRegistry {
             oldest.next();
             oldest.remove();
         }
-        if (remembered.containsKey(breaker.name())
-                || (remembered.size() < MAX_REMEMBERED && !breaker.options().equals(DEFAULTS))) {
-            remembered.put(breaker.name(), new Settings(breaker.firstOptions(), breaker.options()));
+        boolean hasOptions = !breaker.settings().equals(new Settings(null, null));
+        if (remembered.containsKey(breaker.name()) || (remembered.size() < MAX_REMEMBERED && hasOptions)) {
+            remembered.put(breaker.name(), breaker.settings());
         }
     }
 

@@ -11,9 +11,11 @@ import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.breaker.internal.circuit.CallbackLock;
 import io.quorate.breaker.internal.circuit.Circuit;
 import io.quorate.breaker.internal.circuit.Circuit.Outcome;
+import io.quorate.breaker.internal.sharing.BreakerRegistry.Settings;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.UserCode;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,7 +45,6 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
     private final RecipeContext context;
     private final BreakerRegistry registry;
     private final BreakerWatch watch;
-    private final CircuitBreakerOptions firstOptions;
     private final CallbackLock lock = new CallbackLock();
     private final BreakerEvents events;
     private final Circuit circuit;
@@ -52,13 +53,17 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
     /** The override that the circuit obeys. Changed under the lock. */
     private volatile Optional<ManualOverride> override = Optional.empty();
 
-    SharedCircuitBreaker(
-            String name, Key root, BreakerRegistry registry, BreakerWatch watch, CircuitBreakerOptions options) {
+    /** Changed under the lock. */
+    private volatile Settings settings;
+
+    SharedCircuitBreaker(String name, Key root, BreakerRegistry registry, BreakerWatch watch, Settings settings) {
         this.name = name;
         this.registry = registry;
         this.watch = watch;
         this.context = watch.context();
-        this.firstOptions = options;
+        this.settings = settings;
+        CircuitBreakerOptions options = Objects.requireNonNullElseGet(
+                settings.latest(), () -> registry.configuration().optionsOf(name, settings.first()));
         this.events = new BreakerEvents(name, context, lock);
         this.circuit = new Circuit(options, lock, watch.ticker()::awakeNanos, this::onCircuitChange);
         this.sharing = new Sharing(watch, root, this);
@@ -68,8 +73,8 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
         return sharing;
     }
 
-    CircuitBreakerOptions firstOptions() {
-        return firstOptions;
+    Settings settings() {
+        return settings;
     }
 
     // ---------------------------------------------------------------- the circuit and the sharing
@@ -292,13 +297,27 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
     public void reconfigure(CircuitBreakerOptions options) {
         requireNonNull(options, "options");
         lock.run(() -> {
-            if (options.enabled() != options().enabled()) {
-                circuit.transitionTo(State.CLOSED);
-            }
-            circuit.reconfigure(options);
+            settings = new Settings(settings.first(), options);
+            apply(options);
         });
         sharing.sync();
         registry.keep(this);
+    }
+
+    /** Applies the registry's new configuration to the last options that the code has set. */
+    void followConfiguration() {
+        lock.run(() -> {
+            CircuitBreakerOptions ofCode = settings.latest() == null ? settings.first() : settings.latest();
+            apply(registry.configuration().optionsOf(name, ofCode));
+        });
+        sharing.sync();
+    }
+
+    private void apply(CircuitBreakerOptions options) {
+        if (options.enabled() != options().enabled()) {
+            circuit.transitionTo(State.CLOSED);
+        }
+        circuit.reconfigure(options);
     }
 
     @Override

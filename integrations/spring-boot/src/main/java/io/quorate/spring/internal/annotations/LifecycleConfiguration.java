@@ -7,6 +7,7 @@ import io.quorate.spring.internal.transactions.StaleEntityWarning;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -44,5 +45,10 @@ public class LifecycleConfiguration {
     @Bean
     ShutdownOrder quorateShutdownOrder(ConfigurableListableBeanFactory beans, AnnotatedMethods methods) {
         return new ShutdownOrder(beans, methods);
+    }
+
+    @Bean
+    SmartLifecycle quorateAfterRequests(ShutdownOrder shutdown) {
+        return shutdown.afterRequests();
     }
 }

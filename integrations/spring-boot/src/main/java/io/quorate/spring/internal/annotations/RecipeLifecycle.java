@@ -77,6 +77,9 @@ public final class RecipeLifecycle
 
     private volatile boolean running;
 
+    /** Whether Spring has paused this bean, or is about to. */
+    private volatile boolean isPaused;
+
     /** The jobs of annotated methods. The map's monitor guards it and the next two fields. */
     private final Map<JobMethod, ScheduledJob> jobs = new HashMap<>();
 
@@ -116,7 +119,9 @@ public final class RecipeLifecycle
         }
         Collection<Candidate> candidates = beansOf(Candidate.class);
         started.addAll(beansOf(CompetingRecipe.class));
-        started.forEach(this::compete);
+        boolean resumes = isPaused;
+        isPaused = false;
+        started.forEach(resumes ? recipe -> recipe.setEligible(!isBroken) : this::compete);
         Map<LeaderOnlyWork, Candidate> undecided = new HashMap<>();
         methods.markStarted();
         synchronized (jobs) {
@@ -130,7 +135,9 @@ public final class RecipeLifecycle
                             candidate.name().equals(name) || candidate.name().equals("/" + name))
                     .findFirst();
             if (bean.isPresent()) {
-                bean.get().onElected(term -> work.follow(new MethodLeadership(name, term, callbacks)));
+                if (!resumes) {
+                    bean.get().onElected(term -> work.follow(new MethodLeadership(name, term, callbacks)));
+                }
                 undecided.put(work, bean.get());
             } else {
                 Candidate election = LeaderElection.builder(name)
@@ -258,7 +265,8 @@ public final class RecipeLifecycle
     @Override
     public void stop() {
         running = false;
-        List<CompetingRecipe> recipes = new ArrayList<>(started);
+        List<CompetingRecipe> recipes = new ArrayList<>();
+        started.forEach(isPaused ? this::pause : recipes::add);
         started.clear();
         recipes.forEach(CompetingRecipe::closeAsync);
         synchronized (jobs) {
@@ -274,11 +282,31 @@ public final class RecipeLifecycle
         if (hasDefaultGrace) {
             drained.forEach(this::stopAfterGrace);
         }
-        shutdown.afterRequests(() -> {
+        shutdown.afterRequests().add(() -> {
             recipes.forEach(CompetingRecipe::closeAsync);
+            if (!hasDefaultGrace) {
+                drained.forEach(this::stopAfterGrace);
+            }
+        });
+        shutdown.add(() -> {
             endLeaderOnlyWork(drained);
             recipes.forEach(CompetingRecipe::close);
         });
+    }
+
+    /** Keeps a bean open, because a closed one could not resume. The next context must find no leader. */
+    private void pause(CompetingRecipe recipe) {
+        recipe.setEligible(false);
+        Session own = quorate.context().openSession();
+        if (recipe instanceof Candidate && own != null) {
+            shutdown.add(() -> {
+                try (Watcher<Optional<Contender>> watcher = Candidate.watchLeader(quorate, recipe.name())) {
+                    CompletableFuture<?> handedOver = watcher.awaitAsync(leader ->
+                            leader.isEmpty() || !leader.get().session().equals(own.id()));
+                    awaitAll(List.of(handedOver), quorate.context().operationTimeout());
+                }
+            });
+        }
     }
 
     /** Interrupts the methods of an election if they still run after the grace. */
@@ -310,10 +338,11 @@ public final class RecipeLifecycle
     }
 
     /**
-     * Spring 7 asks this before it pauses the context of a test that is not in use. A closed latch could not resume, so
-     * the beans keep running.
+     * Spring 7 asks this before it pauses the context of a test that is not in use. Spring 7.0 then calls
+     * {@link #stop()}, so only this question distinguishes a pause from a shutdown.
      */
     public boolean isPauseable() {
-        return false;
+        isPaused = true;
+        return true;
     }
 }

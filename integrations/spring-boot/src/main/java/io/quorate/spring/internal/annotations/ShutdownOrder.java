@@ -7,30 +7,27 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
- * Lets the work under leases end before Spring destroys the client. It stops in the phase of Spring's own scheduler,
- * after the web server has drained its requests. There it waits for the jobs and leaders that {@link RecipeLifecycle}
- * has closed. It also tells Spring to destroy the executors and the annotated beans before the client.
+ * Lets the work under leases end before Spring destroys the client. It stops just after Spring's own scheduler, so that
+ * its wait and the scheduler's do not add up. There it waits for the jobs and leaders that {@link RecipeLifecycle} has
+ * closed. It also tells Spring to destroy the executors and the annotated beans before the client.
  */
-public final class ShutdownOrder implements SmartLifecycle {
+public final class ShutdownOrder extends ShutdownPhase {
 
     private final ConfigurableListableBeanFactory beans;
     private final AnnotatedMethods methods;
-    private final Queue<Runnable> waits = new ConcurrentLinkedQueue<>();
-    private volatile boolean running;
+    private final ShutdownPhase afterRequests = new ShutdownPhase(ExecutorConfigurationSupport.DEFAULT_PHASE + 1);
 
     ShutdownOrder(ConfigurableListableBeanFactory beans, AnnotatedMethods methods) {
+        super(ExecutorConfigurationSupport.DEFAULT_PHASE - 1);
         this.beans = beans;
         this.methods = methods;
     }
@@ -55,25 +52,17 @@ public final class ShutdownOrder implements SmartLifecycle {
         return attributes.value(name, value.isBlank() ? byDefault : value, Duration.class);
     }
 
-    /** Runs a wait on the thread that stops this bean. */
-    void afterRequests(Runnable wait) {
-        waits.add(wait);
-    }
-
-    @Override
-    public void start() {
-        running = true;
+    /** Returns the phase between the web server's last request and the scheduler's wait. It is a bean, too. */
+    ShutdownPhase afterRequests() {
+        return afterRequests;
     }
 
     @Override
     public void stop() {
-        running = false;
         for (String client : beans.getBeanNamesForType(Quorate.class, false, false)) {
             destroyUsersBefore(client);
         }
-        for (Runnable wait = waits.poll(); wait != null; wait = waits.poll()) {
-            wait.run();
-        }
+        super.stop();
     }
 
     /** An executor may wait for tasks that call annotated methods, and Spring knows of neither dependency. */
@@ -96,20 +85,5 @@ public final class ShutdownOrder implements SmartLifecycle {
                 addWithDependencies(dependency, found);
             }
         }
-    }
-
-    @Override
-    public int getPhase() {
-        return ExecutorConfigurationSupport.DEFAULT_PHASE;
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    /** See {@link RecipeLifecycle#isPauseable()}. */
-    public boolean isPauseable() {
-        return false;
     }
 }

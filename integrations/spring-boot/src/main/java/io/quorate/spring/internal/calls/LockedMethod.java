@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
@@ -148,6 +149,16 @@ final class LockedMethod implements MethodInterceptor {
                 .filter(i -> !LeasedCalls.isLease(method.getParameterTypes()[i]))
                 .mapToObj(i -> call.getArguments()[i])
                 .toArray();
-        return AopUtils.invokeJoinpointUsingReflection(call.getThis(), fallback, arguments);
+        Object proxy = ((ProxyMethodInvocation) call).getProxy();
+        return intercepts(proxy, fallback)
+                ? AopUtils.invokeJoinpointUsingReflection(
+                        proxy, AopUtils.selectInvocableMethod(fallback, proxy.getClass()), arguments)
+                : AopUtils.invokeJoinpointUsingReflection(call.getThis(), fallback, arguments);
+    }
+
+    /** A private or final method would run on the proxy itself, whose fields are empty. */
+    private static boolean intercepts(Object proxy, Method method) {
+        Method found = ReflectionUtils.findMethod(proxy.getClass(), method.getName(), method.getParameterTypes());
+        return found != null && found.getDeclaringClass() == proxy.getClass();
     }
 }

@@ -57,6 +57,7 @@ public final class BareApplication extends GenericApplicationContext {
                         getBean(QuorateProperties.class),
                         getBean(ShutdownOrder.class)));
         registerBean(ShutdownOrder.class, () -> new ShutdownOrder(getBeanFactory(), methods));
+        registerBean(ShutdownPhase.class, () -> getBean(ShutdownOrder.class).afterRequests());
         for (Class<?> bean : beans) {
             registerBean(bean);
         }

@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -222,5 +224,35 @@ final class ShutdownTest {
             assertThat(ShutdownOrder.defaultGrace(new Attributes(application.getBeanFactory())))
                     .isEqualTo(expected);
         }
+    }
+
+    static class LongJob {
+        final CountDownLatch begun = new CountDownLatch(1);
+        final CountDownLatch mayEnd = new CountDownLatch(1);
+
+        @ClusterScheduled(name = "long", every = "1s", closeTimeout = "1h")
+        void run() throws InterruptedException {
+            begun.countDown();
+            mayEnd.await();
+        }
+    }
+
+    /** Spring starts the timeout of a phase only when it has called all beans of that phase. */
+    @Test
+    void springsTimeoutRunsWhileAJobFinishes() throws InterruptedException {
+        BareApplication application = new BareApplication(LongJob.class);
+        ShutdownPhase scheduler = new ShutdownPhase(ExecutorConfigurationSupport.DEFAULT_PHASE);
+        application.registerBean("scheduler", SmartLifecycle.class, () -> scheduler);
+        LongJob job = application.started().getBean(LongJob.class);
+        job.begun.await();
+
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(application::close);
+        try {
+            eventually(() -> !scheduler.isRunning());
+            assertThat(closed).isNotDone();
+        } finally {
+            job.mayEnd.countDown();
+        }
+        assertThat(closed).succeedsWithin(LIMIT);
     }
 }
