@@ -255,6 +255,7 @@ public final class EnsembleMember implements AutoCloseable {
         config.zooKeeperTlsAddress().ifPresent(this::openZooKeeperPort);
         backups.ifPresent(schedule -> schedule.start(isEmpty));
         host.startLoop();
+        host.makeHaltFinal();
         if (isEmpty && config.bootstrap()) {
             boolean mayBegin =
                     config.namesInitialMembers() && directory.initialIds().size() == size;

@@ -534,6 +534,11 @@ final class Host implements ServedEnsemble {
         return frontEnd.sessions();
     }
 
+    /** See {@link FrontEnd#makeHaltFinal()}. */
+    void makeHaltFinal() {
+        frontEnd.makeHaltFinal();
+    }
+
     // ---- the end
 
     /**

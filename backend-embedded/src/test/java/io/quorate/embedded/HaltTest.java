@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,6 +73,29 @@ final class HaltTest {
                         .isInstanceOf(BackendUnavailableException.class);
             }
             client.closeAsync();
+        }
+    }
+
+    @Test
+    @Full
+    void waiterForALockLearnsWhyTheMemberHalted(@TempDir Path directory) throws Exception {
+        try (MemberTrio trio = new MemberTrio(directory, 1)) {
+            EnsembleMember member =
+                    trio.start(trio.config(1).toBuilder().bootstrap(true).build());
+            Quorate client =
+                    Quorate.builder().sessionTimeout(Duration.ofSeconds(4)).open(member.backend());
+            client.lock("orders").acquire();
+            CompletableFuture<?> waiter = client.lock("orders").acquireAsync();
+            await().until(() -> client.lock("orders").view().all().size() == 2);
+
+            member.host().onLoop(() -> {
+                member.host().members().forEach(each -> each.halt("Too many open files"));
+                return true;
+            });
+
+            assertThatThrownBy(() -> waiter.get(30, TimeUnit.SECONDS))
+                    .hasMessageContainingAll("member 1 has halted", "Too many open files", "restart the process");
+            client.close();
         }
     }
 

@@ -53,6 +53,10 @@ public final class FrontEnd {
     private final ConcurrentLinkedQueue<Runnable> commands = new ConcurrentLinkedQueue<>();
     private final List<EventLoopOutbox> outboxes = new ArrayList<>();
     private boolean leaving;
+
+    /** Whether only a new process can replace a member that has halted. */
+    boolean isHaltFinal;
+
     private long iterationNanos;
     // The members and the sum of their versions in the last iteration. A member's version grows whenever it begins or
     // ceases to serve, and then each session checks whether it needs another member.
@@ -150,6 +154,11 @@ public final class FrontEnd {
      */
     public void leave() {
         submit(() -> leaving = true);
+    }
+
+    /** Announces that this process never restarts a member that has halted. Any thread may call this. */
+    public void makeHaltFinal() {
+        submit(() -> isHaltFinal = true);
     }
 
     /** Returns whether this process is shutting down, and none of its members reaches a quorum. */

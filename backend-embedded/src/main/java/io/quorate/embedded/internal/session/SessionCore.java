@@ -104,7 +104,10 @@ final class SessionCore {
 
     private void attach() {
         Member member = frontEnd.servingMember(link.seen);
-        if (member == null) {
+        if (member == null && canNeverReturn()) {
+            // Waiters for locks then ask for a new session, and learn why the member has halted.
+            onGone();
+        } else if (member == null) {
             if (!link.isEmpty()) {
                 frontEnd.haltFailure().ifPresent(link::failWithoutEffect);
             }
@@ -125,6 +128,13 @@ final class SessionCore {
                 link.closeSession();
             }
         }
+    }
+
+    /** Returns whether the session's leases have expired, and no member of this process can ever renew it. */
+    private boolean canNeverReturn() {
+        return frontEnd.isHaltFinal
+                && session.provenUntilNanos() - frontEnd.ticker.nanos() <= 0
+                && frontEnd.haltFailure().isPresent();
     }
 
     /** Fails the waiting operations if the leader confirms that it is behind what this session has seen. */
@@ -240,7 +250,7 @@ final class SessionCore {
         }
     }
 
-    /** The members have ended the session. */
+    /** The members have ended the session, or will end it because it can no longer be renewed. */
     void onGone() {
         end(closing ? SessionState.CLOSED : SessionState.EXPIRED);
     }
