@@ -8,6 +8,7 @@ import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigWatcher;
+import io.quorate.config.internal.watching.LiveConfig;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
 import io.quorate.internal.Durations;
@@ -328,15 +329,29 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Starts a watcher of a configuration that has no value yet, so call {@link ConfigWatcher#await(Duration)} first.
-     * It runs until it or the client is closed. {@link ConfigWatcher#builder} has further settings.
+     * Waits for the backend's first answer about a configuration, and then watches it until the watcher or the client
+     * is closed. If there is a valid value, {@link ConfigWatcher#current()} returns it at once. A missing or invalid
+     * configuration neither delays nor fails this call, so you can watch first and publish afterwards.
+     *
+     * <p>If the backend does not answer within the operation timeout, this method returns a watcher that keeps trying.
+     * Use {@link ConfigWatcher#await(Duration)} to insist on a value. {@link ConfigWatcher#builder} never waits, and
+     * has further settings.
      *
      * @param type the record that the keys are {@linkplain io.quorate.config.ConfigCodec#ofRecord decoded} to
      * @throws IllegalArgumentException if the type is no such record; a Kotlin data class needs a codec for Jackson
      * @throws SessionClosedException if this client is closed
+     * @throws IllegalStateException if it is called on an event loop
+     * @throws InterruptedException if the thread is interrupted while it waits; nothing is watched
      */
-    public <T> ConfigWatcher<T> watchConfig(String name, Class<T> type) {
-        return ConfigWatcher.builder(name, type).start(this);
+    public <T> ConfigWatcher<T> watchConfig(String name, Class<T> type) throws InterruptedException {
+        ConfigWatcher<T> watcher = ConfigWatcher.builder(name, type).start(this);
+        try {
+            ((LiveConfig<T>) watcher).awaitFirstAnswer();
+            return watcher;
+        } catch (Throwable e) {
+            watcher.close();
+            throw e;
+        }
     }
 
     /** Returns a publisher of the configuration of the given name. */
@@ -524,6 +539,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         }
 
         /** Adds a listener for the events of the client, for metrics and logs. Each listener receives an event once. */
+        @Incubating
         public Builder listener(QuorateListener listener) {
             listeners.add(requireNonNull(listener, "listener"));
             return this;

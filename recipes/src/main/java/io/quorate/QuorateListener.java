@@ -14,6 +14,7 @@ import io.quorate.internal.Printable;
  * the family as its label has few time series.
  */
 @FunctionalInterface
+@Incubating
 public interface QuorateListener {
 
     /** Receives the next event. */
@@ -46,6 +47,5 @@ public interface QuorateListener {
      *
      * @param count the number of events since the last one that the listener received
      */
-    @Incubating
     record EventsDropped(long count) implements Event {}
 }

@@ -8,9 +8,10 @@ import java.time.Duration;
  * have left in the backend.
  *
  * <p>After a wait for a lock, for permits or for a task, the cause is a {@link BackendUnavailableException} if the
- * backend did not answer. Without a cause, the backend has confirmed that the lock is busy or that there is no task.
+ * backend did not answer. A busy lock or semaphore throws the subclass {@link LockBusyException}. If a wait for a task
+ * ends without a cause, the backend has confirmed that there is no task.
  */
-public final class TimeoutExceededException extends QuorateException {
+public sealed class TimeoutExceededException extends QuorateException permits LockBusyException {
 
     private static final long serialVersionUID = 1L;
 

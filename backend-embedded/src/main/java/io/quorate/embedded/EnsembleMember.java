@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -567,9 +568,10 @@ public final class EnsembleMember implements AutoCloseable {
                 "member " + id + " is not removed yet: check that a majority of the members runs");
     }
 
-    /** Returns the id of the member that leads as far as this one knows, 0 if none. */
-    public int leader() {
-        return supervisor.known().leader();
+    /** Returns the id of the member that leads as far as this one knows; empty if it knows none. Does not block. */
+    public OptionalInt leader() {
+        int leader = supervisor.known().leader();
+        return leader == 0 ? OptionalInt.empty() : OptionalInt.of(leader);
     }
 
     /**

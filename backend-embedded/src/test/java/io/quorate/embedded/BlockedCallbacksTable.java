@@ -140,8 +140,9 @@ final class BlockedCallbacksTable {
                     user.event.get().join();
                 }),
                 new Row("Acquirable.run", user -> lock(user).run(LONG, user::returning)),
+                new Row("Acquirable.tryRun", user -> lock(user).tryRun(LONG, user::returning)),
                 new Row("Acquirable.call", user -> lock(user).call(LONG, user::returning)),
-                new Row("Acquirable.runAsync", user -> lock(user).runAsync(user::stage)),
+                new Row("Acquirable.callAsync", user -> lock(user).callAsync(user::stage)),
                 new Row(
                         "DistributedBarrier.run",
                         user -> DistributedBarrier.of(user.client, user.name, 1).run(LONG, user::block)),
@@ -189,8 +190,8 @@ final class BlockedCallbacksTable {
 
     private static List<Row> calls() {
         return List.of(
-                new Row("CircuitBreaker.execute", user -> breaker(user).execute(() -> user.returning(1))),
-                new Row("CircuitBreaker.executeAsync", user -> breaker(user).executeAsync(() -> user.stage(1))),
+                new Row("CircuitBreaker.execute", user -> breaker(user).call(() -> user.returning(1))),
+                new Row("CircuitBreaker.callAsync", user -> breaker(user).callAsync(() -> user.stage(1))),
                 new Row("CircuitBreaker.run", user -> breaker(user).run(user::block)),
                 new Row("CircuitBreaker.onChange", user -> {
                     breaker(user).onChange(user::returning);
@@ -294,8 +295,8 @@ final class BlockedCallbacksTable {
 
     private static void classify(BlockingUser user, UnaryOperator<CircuitBreakerOptions.Builder> options) {
         breaker(user).reconfigure(options.apply(CircuitBreakerOptions.builder()).build());
-        breaker(user).executeAsync(() -> CompletableFuture.completedFuture(1));
-        breaker(user).executeAsync(BlockedCallbacksTable::failedCall);
+        breaker(user).callAsync(() -> CompletableFuture.completedFuture(1));
+        breaker(user).callAsync(BlockedCallbacksTable::failedCall);
     }
 
     private static CompletableFuture<String> failedCall() {

@@ -147,7 +147,7 @@ final class BlockedCallbacksTest {
                         .create(Key.of("/write-" + users.size()), null)
                         .build())
                 .join();
-        client.lock("free").runAsync(CompletableFuture::completedFuture).join();
+        client.lock("free").callAsync(CompletableFuture::completedFuture).join();
         client.circuitBreaker("new-" + users.size()).run(() -> {});
         CompletableFuture<Boolean> timer = new CompletableFuture<>();
         client.context().schedule(Duration.ZERO, () -> timer.complete(true));

@@ -69,6 +69,7 @@ class EnsembleMemberTest {
                     assertThat(view.available()).isTrue();
                     assertThat(view.members()).hasSize(3);
                     assertThat(view.leader().orElseThrow().name()).isEqualTo("member-" + leader);
+                    assertThat(member.leader()).hasValue(leader);
                     assertThat(view.members()).noneMatch(each -> each.role() == BackendView.Role.UNREACHABLE);
                 });
             }

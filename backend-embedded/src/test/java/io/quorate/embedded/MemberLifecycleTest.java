@@ -219,6 +219,7 @@ class MemberLifecycleTest {
     void memberThatFindsNoThreadIsClosed(String refused) throws Exception {
         try (MemberTrio trio = new MemberTrio(directory, 3)) {
             EnsembleMember member = made(trio.config(1), new RefusingThreads(refused, 1));
+            assertThat(member.leader()).isEmpty();
             assertThatThrownBy(member::start)
                     .isInstanceOf(BackendUnavailableException.class)
                     .hasMessageContaining("thread");

@@ -275,8 +275,8 @@ final class WayOutTest {
                 "configurations",
                 (client, n) -> client.configPublisher("c" + n)
                         .publish(ConfigUpdate.create().set("key", TEXT)),
-                (client, n) -> assertThat(client.configPublisher("c" + n).delete(false))
-                        .isTrue());
+                (client, n) ->
+                        assertThat(client.configPublisher("c" + n).delete()).isTrue());
     }
 
     private static Row latches() {

@@ -69,7 +69,7 @@ public class BreakerBenchmark {
     @Benchmark
     public int quorate(Shared shared, Input input) throws Exception {
         int number = input.number++;
-        return shared.breaker.execute(() -> number + 1);
+        return shared.breaker.call(() -> number + 1);
     }
 
     /** Calls through Resilience4j's breaker. */

@@ -32,7 +32,7 @@ final class QuorateMembers implements Service {
             others.put(id, Processes.java(QuorateMembers.class, arguments).start());
         }
         EnsembleMember own = start(directory, SIZE, ports);
-        while (own.leader() == SIZE) {
+        while (own.leader().orElse(0) == SIZE) {
             own.close();
             own = start(directory, SIZE, ports);
         }
@@ -74,12 +74,13 @@ final class QuorateMembers implements Service {
 
     @Override
     public boolean leaderServesClients() {
-        return member.leader() == SIZE;
+        return member.leader().orElse(0) == SIZE;
     }
 
     @Override
     public Process leader() {
         return Objects.requireNonNull(
-                others.get(member.leader()), "the leader is in this process, or there is none: run the row again");
+                others.get(member.leader().orElse(0)),
+                "the leader is in this process, or there is none: run the row again");
     }
 }

@@ -154,16 +154,16 @@ public interface CircuitBreaker {
 
     /**
      * Makes a call on this thread and without a timeout, or throws if the breaker rejects it. If the call returns a
-     * {@link CompletionStage}, it counts when that stage completes. {@link #executeAsync} also reports a rejection
-     * through the future.
+     * {@link CompletionStage}, it counts when that stage completes. {@link #callAsync} also reports a rejection through
+     * the future.
      *
      * @return the result of the call
      * @throws CircuitBreakerOpenException if the breaker rejects the call, which is then not made
      * @throws E if the call throws it
      */
-    <T extends @Nullable Object, E extends Exception> T execute(Work<T, E> call) throws E;
+    <T extends @Nullable Object, E extends Exception> T call(Work<T, E> call) throws E;
 
-    /** Like {@link #execute}, for a call without a result. */
+    /** Like {@link #call}, for a call without a result. */
     <E extends Exception> void run(Task<E> call) throws E;
 
     /**
@@ -172,7 +172,7 @@ public interface CircuitBreaker {
      * it with {@code orTimeout} or {@code completeOnTimeout}, the breaker cancels the call's own future. By default,
      * each of these counts as a failure.
      */
-    <T extends @Nullable Object> CompletableFuture<T> executeAsync(Supplier<? extends CompletionStage<T>> call);
+    <T extends @Nullable Object> CompletableFuture<T> callAsync(Supplier<? extends CompletionStage<T>> call);
 
     /**
      * Returns a permission whose outcome you must report, or empty if the breaker rejects the call.

@@ -64,7 +64,7 @@ public final class CircuitBreakerOptions {
                 values.permittedNumberOfCallsInHalfOpenState,
                 1,
                 Integer.MAX_VALUE);
-        checkTime(problems, "probeTimeout", values.probeTimeout, MIN_TIME, MAX_TIME);
+        checkTime(problems, "trialTimeout", values.trialTimeout, MIN_TIME, MAX_TIME);
         checkCount(problems, "slidingWindowSize", slidingWindowSize(), 1, MAX_WINDOW);
         checkCount(problems, "consecutiveFailureThreshold", values.consecutiveFailureThreshold, 0, Integer.MAX_VALUE);
         if (!problems.isEmpty()) {
@@ -135,9 +135,9 @@ public final class CircuitBreakerOptions {
         return values.permittedNumberOfCallsInHalfOpenState;
     }
 
-    /** Returns the value of {@link Builder#probeTimeout}. */
-    public Duration probeTimeout() {
-        return values.probeTimeout;
+    /** Returns the value of {@link Builder#trialTimeout}. */
+    public Duration trialTimeout() {
+        return values.trialTimeout;
     }
 
     /** Returns the value of {@link Builder#recordException}. */
@@ -240,7 +240,7 @@ public final class CircuitBreakerOptions {
         byName.put("slowCallRateThreshold", slowCallRateThreshold());
         byName.put("waitDurationInOpenState", values.waits);
         byName.put("permittedNumberOfCallsInHalfOpenState", permittedNumberOfCallsInHalfOpenState());
-        byName.put("probeTimeout", probeTimeout());
+        byName.put("trialTimeout", trialTimeout());
         return byName;
     }
 
@@ -267,7 +267,7 @@ public final class CircuitBreakerOptions {
         private double slowCallRateThreshold = 50;
         private List<Duration> waits = List.of(Duration.ofSeconds(5));
         private int permittedNumberOfCallsInHalfOpenState = 10;
-        private Duration probeTimeout = Duration.ofSeconds(3);
+        private Duration trialTimeout = Duration.ofSeconds(3);
         private Predicate<? super Throwable> recordException = failure -> true;
         private Predicate<? super Throwable> ignoreException = failure -> false;
         private Predicate<Object> recordResult = result -> false;
@@ -288,7 +288,7 @@ public final class CircuitBreakerOptions {
             this.slowCallRateThreshold = from.slowCallRateThreshold;
             this.waits = from.waits;
             this.permittedNumberOfCallsInHalfOpenState = from.permittedNumberOfCallsInHalfOpenState;
-            this.probeTimeout = from.probeTimeout;
+            this.trialTimeout = from.trialTimeout;
             this.recordException = from.recordException;
             this.ignoreException = from.ignoreException;
             this.recordResult = from.recordResult;
@@ -391,8 +391,8 @@ public final class CircuitBreakerOptions {
          * Sets how long the breaker waits for a trial call before it counts a failure; positive, 3 seconds by default.
          * The call continues. If it succeeds later and is not slow, the breaker closes then.
          */
-        public Builder probeTimeout(Duration value) {
-            this.probeTimeout = requireNonNull(value, "probeTimeout");
+        public Builder trialTimeout(Duration value) {
+            this.trialTimeout = requireNonNull(value, "trialTimeout");
             return this;
         }
 
@@ -411,7 +411,12 @@ public final class CircuitBreakerOptions {
             return this;
         }
 
-        /** Sets which results count as failures. By default none does. */
+        /**
+         * Sets which results count as failures. By default none does. A null result is a success, and the predicate
+         * never sees it. The predicate runs on the thread that ends the call. If it throws, the call fails and counts
+         * as if it had thrown that exception. A stage that {@link CircuitBreaker#call} has returned keeps its result,
+         * and counts as a failure.
+         */
         public Builder recordResult(Predicate<Object> value) {
             this.recordResult = requireNonNull(value, "recordResult");
             return this;

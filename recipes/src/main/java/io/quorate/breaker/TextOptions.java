@@ -22,7 +22,7 @@ record TextOptions(
         Optional<Double> slowCallRateThreshold,
         Optional<Duration> waitDurationInOpenState,
         Optional<Integer> permittedNumberOfCallsInHalfOpenState,
-        Optional<Duration> probeTimeout) {
+        Optional<Duration> trialTimeout) {
 
     static final ConfigCodec<TextOptions> CODEC = ConfigCodec.ofRecord(TextOptions.class);
 
@@ -52,6 +52,6 @@ record TextOptions(
         slowCallRateThreshold.ifPresent(builder::slowCallRateThreshold);
         waitDurationInOpenState.ifPresent(builder::waitDurationInOpenState);
         permittedNumberOfCallsInHalfOpenState.ifPresent(builder::permittedNumberOfCallsInHalfOpenState);
-        probeTimeout.ifPresent(builder::probeTimeout);
+        trialTimeout.ifPresent(builder::trialTimeout);
     }
 }

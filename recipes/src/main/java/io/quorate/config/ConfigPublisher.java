@@ -59,7 +59,7 @@ public interface ConfigPublisher {
     String name();
 
     /** Reads the published configuration, whether or not any instance accepts it. */
-    CompletableFuture<Content> currentAsync();
+    CompletableFuture<Content> readAsync();
 
     /**
      * Reads the published configuration, whether or not any instance accepts it.
@@ -67,7 +67,7 @@ public interface ConfigPublisher {
      * @throws TimeoutExceededException if the backend did not answer in time
      * @throws InterruptedException if the thread is interrupted while it waits
      */
-    Content current() throws InterruptedException;
+    Content read() throws InterruptedException;
 
     /**
      * Publishes an update. The future fails as {@link #publish} does. Cancelling it ends the call.
@@ -162,19 +162,30 @@ public interface ConfigPublisher {
     boolean withdrawCanary() throws InterruptedException;
 
     /** Deletes the configuration. See {@link #delete}. */
-    CompletableFuture<Boolean> deleteAsync(boolean evenIfWatched);
+    CompletableFuture<Boolean> deleteAsync();
 
     /**
      * Deletes the configuration with its history. The next publish has the number 1.
      *
-     * @param evenIfWatched whether to delete it while instances are running. They keep their snapshots and report the
-     *     deletion as a rejection
      * @return false if nothing was stored
-     * @throws InvalidConfigException if instances are running, unless that is permitted
+     * @throws InvalidConfigException if instances are running; nothing was deleted
      * @throws OutcomeUnknownException if the backend did not answer in time; delete it again
      * @throws InterruptedException if the thread is interrupted while it waits; it may have been deleted
      */
-    boolean delete(boolean evenIfWatched) throws InterruptedException;
+    boolean delete() throws InterruptedException;
+
+    /** Deletes the configuration, even while instances are running. See {@link #forceDelete}. */
+    CompletableFuture<Boolean> forceDeleteAsync();
+
+    /**
+     * Deletes the configuration as {@link #delete} does, even while instances are running. They keep their snapshots
+     * and report the deletion as a rejection.
+     *
+     * @return false if nothing was stored
+     * @throws OutcomeUnknownException if the backend did not answer in time; delete it again
+     * @throws InterruptedException if the thread is interrupted while it waits; it may have been deleted
+     */
+    boolean forceDelete() throws InterruptedException;
 
     /** Reads the history. See {@link #history}. */
     @Incubating

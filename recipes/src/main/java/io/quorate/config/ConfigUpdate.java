@@ -127,7 +127,7 @@ public final class ConfigUpdate {
      *
      * @throws IllegalArgumentException if the revision is negative
      */
-    public ConfigUpdate on(long revision) {
+    public ConfigUpdate ifRevision(long revision) {
         if (revision < 0) {
             throw new IllegalArgumentException(
                     "a revision is not negative, but this one is " + revision + "; use that of a snapshot, or 0");

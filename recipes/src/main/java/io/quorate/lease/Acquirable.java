@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.ForAuthors;
+import io.quorate.LockBusyException;
 import io.quorate.OwnershipLostException;
 import io.quorate.TimeoutExceededException;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * cancellation, the client removes its ticket from the queue and repeats that until it succeeds or the session ends.
  * Waiters survive a lost connection. If their session ends, they join the queue again with the next one.
  *
- * <p><b>Nested calls.</b> For locks, {@link #run} and {@link #call} are re-entrant: a nested call of the same thread,
- * client and lock shares the token of the outer call, which releases the lock. A thread that writes may also read. A
- * lease from {@link #acquire()} belongs to no thread, so a second acquisition waits for it. Semaphores and
- * {@link #runAsync} are never re-entrant.
+ * <p><b>Nested calls.</b> For locks, {@link #run}, {@link #tryRun} and {@link #call} are re-entrant: a nested call of
+ * the same thread, client and lock shares the token of the outer call, which releases the lock. A thread that writes
+ * may also read. A lease from {@link #acquire()} belongs to no thread, so a second acquisition waits for it. Semaphores
+ * and {@link #callAsync} are never re-entrant.
  *
  * <p>Safe for use by many threads. Blocking methods must not be called on an event loop and throw
  * {@link IllegalStateException} there. The callbacks of leases do not run on one.
@@ -53,8 +55,9 @@ public interface Acquirable<L extends LockLease> {
      * @param atMost how long to wait for others, counted from the call; zero or less tries as {@link #tryAcquire()}
      *     does
      * @throws InterruptedException if the thread is interrupted while it waits
-     * @throws TimeoutExceededException without a cause if others hold it or wait for it, and with a
-     *     {@link BackendUnavailableException} as its cause if the backend did not answer
+     * @throws LockBusyException if others hold it or wait for it
+     * @throws TimeoutExceededException with a {@link BackendUnavailableException} as its cause if the backend did not
+     *     answer
      * @throws BackendUnavailableException if no session could be opened
      * @throws IllegalStateException if the time is positive, and this thread would wait for its own re-entrant call
      */
@@ -81,10 +84,7 @@ public interface Acquirable<L extends LockLease> {
     default Optional<L> tryAcquire(Duration atMost) throws InterruptedException {
         try {
             return Optional.of(acquire(atMost));
-        } catch (TimeoutExceededException e) {
-            if (e.getCause() != null) {
-                throw e;
-            }
+        } catch (LockBusyException e) {
             return Optional.empty();
         }
     }
@@ -102,7 +102,8 @@ public interface Acquirable<L extends LockLease> {
      *     new one
      * @throws E the task's own checked exception, unchanged, unless the lease was lost
      * @throws InterruptedException if the thread is interrupted while it waits, or if the task throws it
-     * @throws TimeoutExceededException if the time is over; the task has not begun then
+     * @throws LockBusyException if others still hold it or wait for it when the time is over; the task has not begun
+     * @throws TimeoutExceededException if the backend did not answer; the task has not begun
      * @throws OwnershipLostException if the lease was lost before the task ended; the task may have had its effects
      * @throws IllegalStateException if this thread holds the read lock and asks for the write lock
      * @throws BackendUnavailableException if no session could be opened
@@ -136,11 +137,56 @@ public interface Acquirable<L extends LockLease> {
     }
 
     /**
+     * Runs a task on this thread as {@link #run(Duration, Action)} does, but skips it if the lock stays busy. Each
+     * exception of the task reaches the caller, even a {@link LockBusyException}.
+     *
+     * @return true if the task ran; false if the backend has confirmed that others hold the lock or wait for it
+     * @throws E the task's own checked exception, unchanged, unless the lease was lost
+     * @throws InterruptedException if the thread is interrupted while it waits, or if the task throws it
+     * @throws TimeoutExceededException if the backend did not answer; the task has not begun
+     * @throws OwnershipLostException if the lease was lost before the task ended; the task may have had its effects
+     * @throws BackendUnavailableException if no session could be opened
+     */
+    default <E extends Exception> boolean tryRun(Duration atMost, Action<? super L, E> task)
+            throws E, InterruptedException {
+        requireNonNull(task, "task");
+        AtomicBoolean hasBegun = new AtomicBoolean();
+        try {
+            run(atMost, lease -> {
+                hasBegun.set(true);
+                task.run(lease);
+            });
+            return true;
+        } catch (LockBusyException e) {
+            if (hasBegun.get()) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Runs a task as {@link #tryRun(Duration, Action)} does, and does not wait for other holders. */
+    default <E extends Exception> boolean tryRun(Action<? super L, E> task) throws E, InterruptedException {
+        return tryRun(Duration.ZERO, task);
+    }
+
+    /** Runs a task as {@link #tryRun(Duration, Action)} does. Java chooses that method, and Kotlin this one. */
+    default boolean tryRun(Duration atMost, LeaseTask<? super L> task) throws Exception {
+        requireNonNull(task, "task");
+        return tryRun(atMost, lease -> task.run(lease));
+    }
+
+    /** Runs a task as {@link #tryRun(Duration, LeaseTask)} does, and does not wait for other holders. */
+    default boolean tryRun(LeaseTask<? super L> task) throws Exception {
+        return tryRun(Duration.ZERO, task);
+    }
+
+    /**
      * Acquires a lease, calls the task, and releases it, as {@link #run(Duration, Action)} does. Returns the result of
      * the task. In Kotlin, write {@code call<_, Exception>}.
      *
      * @throws IllegalStateException if the task returns a {@link CompletionStage}, which the lease would not cover; use
-     *     {@link #runAsync} for such a task
+     *     {@link #callAsync} for such a task
      */
     <T extends @Nullable Object, E extends Exception> T call(Duration atMost, Computation<? super L, T, E> task)
             throws E, InterruptedException;
@@ -168,13 +214,13 @@ public interface Acquirable<L extends LockLease> {
      * @return the outcome of the task, or a failure as {@link #run} throws it. After the task, it waits up to a second
      *     for the backend to confirm the release
      */
-    <T extends @Nullable Object> CompletableFuture<T> runAsync(
+    <T extends @Nullable Object> CompletableFuture<T> callAsync(
             Duration atMost, Function<? super L, ? extends CompletionStage<T>> task);
 
-    /** Runs a task as {@link #runAsync(Duration, Function)} does, and waits for the lease as long as it takes. */
-    default <T extends @Nullable Object> CompletableFuture<T> runAsync(
+    /** Runs a task as {@link #callAsync(Duration, Function)} does, and waits for the lease as long as it takes. */
+    default <T extends @Nullable Object> CompletableFuture<T> callAsync(
             Function<? super L, ? extends CompletionStage<T>> task) {
-        return runAsync(ChronoUnit.FOREVER.getDuration(), task);
+        return callAsync(ChronoUnit.FOREVER.getDuration(), task);
     }
 
     /**
@@ -183,7 +229,7 @@ public interface Acquirable<L extends LockLease> {
      * <p>To give up, complete this very future by other means, such as {@code cancel} or {@code orTimeout}. Nothing of
      * the attempt remains then. A future that is derived from it does not have this effect. If {@code cancel} returns
      * false, the grant came first, and the caller must close it. A {@code get} that times out, Reactor and coroutines
-     * drop such a lease, and the lock stays taken. Applications therefore use {@link #runAsync}.
+     * drop such a lease, and the lock stays taken. Applications therefore use {@link #callAsync}.
      */
     @ForAuthors
     CompletableFuture<L> acquireAsync();

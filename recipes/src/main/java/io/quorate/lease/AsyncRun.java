@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs one asynchronous task under a granted lease, and owns the release. It behaves as {@link Acquirable#runAsync}
+ * Runs one asynchronous task under a granted lease, and owns the release. It behaves as {@link Acquirable#callAsync}
  * describes, for any kind of lease. Safe for use by many threads.
  *
  * @param <T> the result of the task

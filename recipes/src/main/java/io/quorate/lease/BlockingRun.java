@@ -59,7 +59,7 @@ final class BlockingRun {
         if (value instanceof CompletionStage) {
             // A completed stage is refused too, so that the mistake shows in the first test.
             throw new IllegalStateException("the task has returned a future, whose work would continue after the"
-                    + " release of the lease; use runAsync instead of call");
+                    + " release of the lease; use callAsync instead of call");
         }
         return value;
     }

@@ -1,5 +1,6 @@
 package io.quorate.lease;
 
+import io.quorate.Incubating;
 import io.quorate.TimeoutExceededException;
 import java.util.concurrent.CompletableFuture;
 
@@ -43,8 +44,10 @@ public interface Contended {
      * @throws io.quorate.OutcomeUnknownException if the backend did not answer within the operation timeout of the
      *     client; the holders may have been asked
      */
+    @Incubating
     int requestRevocation(String reason) throws InterruptedException;
 
     /** Asks all present holders to release their leases, without blocking. See {@link #requestRevocation}. */
+    @Incubating
     CompletableFuture<Integer> requestRevocationAsync(String reason);
 }

@@ -2,6 +2,7 @@ package io.quorate.lease;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Incubating;
 import io.quorate.Subscription;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,7 @@ public interface LockLease extends Lease, AutoCloseable {
      *
      * @return closes to forget the callback
      */
+    @Incubating
     Subscription onRevokeRequested(Consumer<RevocationRequest> callback);
 
     /**

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Key;
+import io.quorate.LockBusyException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.internal.Durations;
@@ -97,10 +98,7 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
     Optional<L> tryHold(Duration atMost) throws InterruptedException {
         try {
             return Optional.of(leaseOf(hold(atMost)));
-        } catch (TimeoutExceededException e) {
-            if (e.getCause() != null) {
-                throw e;
-            }
+        } catch (LockBusyException e) {
             return Optional.empty();
         }
     }
@@ -198,7 +196,7 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
     }
 
     @Override
-    public <T extends @Nullable Object> CompletableFuture<T> runAsync(
+    public <T extends @Nullable Object> CompletableFuture<T> callAsync(
             Duration atMost, Function<? super L, ? extends CompletionStage<T>> task) {
         requireNonNull(atMost, "atMost");
         requireNonNull(task, "task");
@@ -231,8 +229,8 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
         unlessDone.whenComplete((value, failure) -> timer.close());
     }
 
-    private TimeoutExceededException busy(Acquisition<?> acquisition, Duration waited) {
-        return new TimeoutExceededException("acquiring " + spec.description(), waited, acquisition.describeBlockers());
+    private LockBusyException busy(Acquisition<?> acquisition, Duration waited) {
+        return new LockBusyException(spec.name(), spec.description(), waited, acquisition.describeBlockers());
     }
 
     private TimeoutExceededException unanswered(Acquisition<?> acquisition, Duration waited) {

@@ -196,9 +196,9 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
     }
 
     @Override
-    public final <T extends @Nullable Object> CompletableFuture<T> runAsync(
+    public final <T extends @Nullable Object> CompletableFuture<T> callAsync(
             Duration atMost, Function<? super LockLease, ? extends CompletionStage<T>> task) {
-        return acquirable.runAsync(atMost, task);
+        return acquirable.callAsync(atMost, task);
     }
 
     /**

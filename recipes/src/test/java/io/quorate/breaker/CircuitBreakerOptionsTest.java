@@ -30,7 +30,7 @@ final class CircuitBreakerOptionsTest {
                 Map.entry("waitDurationInOpenState", "PT1M30S"),
                 Map.entry("consecutiveFailureThreshold", "4"),
                 Map.entry("permittedNumberOfCallsInHalfOpenState", "5"),
-                Map.entry("probeTimeout", "1h"),
+                Map.entry("trialTimeout", "1h"),
                 Map.entry("slidingWindowType", "TIME_BASED"),
                 Map.entry("slidingWindowSize", "30")));
 
@@ -43,7 +43,7 @@ final class CircuitBreakerOptionsTest {
                         .slowCallRateThreshold(90)
                         .waitDurationInOpenState(Duration.ofSeconds(90))
                         .permittedNumberOfCallsInHalfOpenState(5)
-                        .probeTimeout(Duration.ofHours(1))
+                        .trialTimeout(Duration.ofHours(1))
                         .consecutiveFailureThreshold(4)
                         .slidingWindowType(CircuitBreakerOptions.SlidingWindowType.TIME_BASED)
                         .slidingWindowSize(30)
@@ -72,19 +72,19 @@ final class CircuitBreakerOptionsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> options(Map.of("failureRate", "0.3")))
                 .withMessageStartingWith("failureRate: unknown key; there are enabled, failureRateThreshold,")
-                .withMessageEndingWith("probeTimeout");
+                .withMessageEndingWith("trialTimeout");
     }
 
     @Test
     void fileIsRefusedWithAllThatIsWrongInIt() throws IOException {
         Properties file = new Properties();
-        file.load(new StringReader("failureRateThreshold=200\nprobeTimeout=soon\nenabled=false\n"));
+        file.load(new StringReader("failureRateThreshold=200\ntrialTimeout=soon\nenabled=false\n"));
 
         assertThatIllegalArgumentException()
                 .isThrownBy(
                         () -> CircuitBreakerOptions.builder().properties(file).build())
                 .withMessageContaining("failureRateThreshold must be a percentage between 1 and 100, but is 200.0")
-                .withMessageContaining("probeTimeout: the value is not a duration");
+                .withMessageContaining("trialTimeout: the value is not a duration");
     }
 
     @ParameterizedTest
@@ -96,7 +96,7 @@ final class CircuitBreakerOptionsTest {
         "waitDurationInOpenState, 0, must be between 1 ms and",
         "consecutiveFailureThreshold, -1, must be at least 0",
         "permittedNumberOfCallsInHalfOpenState, 0, must be at least 1",
-        "probeTimeout, 0, must be between 1 ms and",
+        "trialTimeout, 0, must be between 1 ms and",
         "slidingWindowSize, 0, must be between 1 and 1000000",
     })
     void valueOutOfItsRangeIsRefusedWithTheRange(String name, String value, String range) {
@@ -138,7 +138,7 @@ final class CircuitBreakerOptionsTest {
                         Map.entry("slowCallRateThreshold", "100"),
                         Map.entry("waitDurationInOpenState", "1 ms"),
                         Map.entry("permittedNumberOfCallsInHalfOpenState", "1"),
-                        Map.entry("probeTimeout", "1 ms"))
+                        Map.entry("trialTimeout", "1 ms"))
                 .forEach((name, value) -> {
                     CircuitBreakerOptions options = options(Map.of(name, value));
 

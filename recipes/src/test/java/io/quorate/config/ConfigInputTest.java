@@ -35,7 +35,7 @@ final class ConfigInputTest {
     @Test
     void negativeRevisionIsRefused() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> ConfigUpdate.create().on(-1))
+                .isThrownBy(() -> ConfigUpdate.create().ifRevision(-1))
                 .withMessageContaining("not negative");
     }
 

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.distribution.TimeWindowMax;
+import io.quorate.Incubating;
 import io.quorate.QuorateListener;
 import io.quorate.SessionId;
 import io.quorate.breaker.BreakerEvent;
@@ -49,6 +50,7 @@ import java.util.stream.Collectors;
  *
  * <p>Thread-safe.
  */
+@Incubating
 public final class QuorateMetrics implements QuorateListener, MeterBinder {
 
     /** The most families of one recipe that have meters of their own. */

@@ -100,7 +100,7 @@ final class TimeoutsTest {
 
         assertThat(reached(way, of(control))).as("control").isEqualTo(way.reachedByControl());
         assertThat(reached(way, of(shared))).as("adapter").isEqualTo(way.reachedByControl());
-        assertThat(reached(way, new Breaker(call -> () -> own.execute(call::call), own::executeAsync)))
+        assertThat(reached(way, new Breaker(call -> () -> own.call(call::call), own::callAsync)))
                 .as("Quorate")
                 .isEqualTo(UNTIL_OPEN);
     }
@@ -172,7 +172,7 @@ final class TimeoutsTest {
     private static Stream<Way> async(String name, Limit<CompletableFuture<String>> limit) {
         Way inside = new Way("async, inside: " + name, UNTIL_OPEN, (breaker, onReach) -> {
             CompletableFuture<String> answer = new CompletableFuture<>();
-            CompletableFuture<String> result = executeAsync(breaker, onReach, answer);
+            CompletableFuture<String> result = callAsync(breaker, onReach, answer);
             limit.apply(answer);
             result.join();
         });
@@ -181,13 +181,13 @@ final class TimeoutsTest {
 
     private static Way asyncOutside(String name, Limit<CompletableFuture<String>> limit) {
         return new Way("async, outside: " + name, CALLS, (breaker, onReach) -> {
-            CompletableFuture<String> result = executeAsync(breaker, onReach, new CompletableFuture<>());
+            CompletableFuture<String> result = callAsync(breaker, onReach, new CompletableFuture<>());
             limit.apply(result);
             result.join();
         });
     }
 
-    private static CompletableFuture<String> executeAsync(
+    private static CompletableFuture<String> callAsync(
             Breaker breaker, Runnable onReach, CompletableFuture<String> answer) {
         Supplier<CompletionStage<String>> counted = () -> {
             onReach.run();

@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.LockBusyException;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -25,7 +26,7 @@ import java.lang.annotation.Target;
  * Otherwise the thread stays interrupted, and the call throws {@link IllegalStateException}.
  *
  * <p>A method that returns a {@code CompletableFuture}, a {@code CompletionStage} or a {@code Mono}, or that suspends,
- * runs as with {@link io.quorate.lease.Acquirable#runAsync}: the caller does not block, and the lock lasts until the
+ * runs as with {@link io.quorate.lease.Acquirable#callAsync}: the caller does not block, and the lock lasts until the
  * work has ended. A call inside the caller's transaction fails with {@link IllegalStateException}.
  *
  * <p>The application does not start if the lock could not cover the method, for example a final one.

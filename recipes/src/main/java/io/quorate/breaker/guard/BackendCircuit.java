@@ -212,7 +212,7 @@ final class BackendCircuit {
             // Without a session, a wrong decision harms no operation.
             circuit.end(trial, Outcome.SUCCESS);
         } else {
-            tickAt(ticker.nanos() + options.circuit().probeTimeout().toNanos());
+            tickAt(ticker.nanos() + options.circuit().trialTimeout().toNanos());
             ask(() -> reader.get(RecipeRoots.BREAKERS, Read.LATEST), (entry, failure) -> {
                 // If the session has ended, the circuit stays half-open and the next tick probes again.
                 Outcome outcome = BackendHealth.outcome(failure);

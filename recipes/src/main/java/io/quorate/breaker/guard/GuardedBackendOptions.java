@@ -22,7 +22,7 @@ public final class GuardedBackendOptions {
             .slidingWindowType(CircuitBreakerOptions.SlidingWindowType.TIME_BASED)
             .slidingWindowSize(10)
             .slowCallDurationThreshold(Duration.ofSeconds(2))
-            .probeTimeout(Duration.ofSeconds(2))
+            .trialTimeout(Duration.ofSeconds(2))
             .permittedNumberOfCallsInHalfOpenState(1)
             .waitIntervalFunctionInOpenState(attempt -> Duration.ofSeconds(Math.min(30, 1L << attempt)))
             .build();
@@ -124,20 +124,20 @@ public final class GuardedBackendOptions {
             requireNonNull(changes, "changes").accept(builder);
             CircuitBreakerOptions next = builder.build();
             if (!fixedSettings(next).equals(fixedSettings(circuit))) {
-                throw new IllegalArgumentException("a guard does not support enabled, probeTimeout,"
+                throw new IllegalArgumentException("a guard does not support enabled, trialTimeout,"
                         + " permittedNumberOfCallsInHalfOpenState or a predicate;"
                         + " change only the window, the thresholds and the waits");
             }
             Duration slow = next.slowCallDurationThreshold();
             Bounds.requireBetween("slowCallDurationThreshold", slow, Duration.ofMillis(1), Duration.ofHours(1));
-            this.circuit = builder.probeTimeout(slow).build();
+            this.circuit = builder.trialTimeout(slow).build();
             return this;
         }
 
         private static List<Object> fixedSettings(CircuitBreakerOptions options) {
             return List.of(
                     options.enabled(),
-                    options.probeTimeout(),
+                    options.trialTimeout(),
                     options.permittedNumberOfCallsInHalfOpenState(),
                     options.recordException(),
                     options.ignoreException(),

@@ -25,7 +25,7 @@ final class GuardedBackendOptionsTest {
                 refused("describeInterval must be between", options -> options.describeInterval(Duration.ZERO)),
                 ofCircuit("slowCallDurationThreshold", circuit -> circuit.slowCallDurationThreshold(Duration.ZERO)),
                 ofCircuit("enabled", circuit -> circuit.enabled(false)),
-                ofCircuit("probeTimeout", circuit -> circuit.probeTimeout(SECOND)),
+                ofCircuit("trialTimeout", circuit -> circuit.trialTimeout(SECOND)),
                 ofCircuit("permittedNumberOfCalls", circuit -> circuit.permittedNumberOfCallsInHalfOpenState(2)),
                 ofCircuit("predicate", circuit -> circuit.recordException(failure -> false)),
                 ofCircuit("predicate", circuit -> circuit.ignoreException(failure -> true)),
@@ -63,6 +63,6 @@ final class GuardedBackendOptionsTest {
 
         assertThat(options.slidingWindowSize()).isEqualTo(10);
         assertThat(options.minimumNumberOfCalls()).isEqualTo(5);
-        assertThat(options.probeTimeout()).isEqualTo(SECOND);
+        assertThat(options.trialTimeout()).isEqualTo(SECOND);
     }
 }

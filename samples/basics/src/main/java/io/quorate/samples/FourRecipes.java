@@ -25,7 +25,7 @@ public class FourRecipes {
             quorate.circuitBreaker("bank").run(() -> System.out.println("Calls the bank, unless it keeps failing"));
 
             var pool = quorate.watchConfig("pool", Pool.class);
-            System.out.println(pool.await(Duration.ofSeconds(10)).value()); // Pool[size=8] at the first run
+            System.out.println(pool.current().value()); // Pool[size=8] at the first run
             quorate.configPublisher("pool").publish(ConfigUpdate.create().set("size", "16"));
             pool.await(snapshot -> snapshot.value().size() == 16, Duration.ofSeconds(10));
             System.out.println(pool.current().value()); // Pool[size=16]

@@ -64,7 +64,7 @@ class FutureTest {
             application(Work::class.java).initializers(withBackend).run("--quorate.session-timeout=5s").use { context ->
                 val work = context.getBean(Work::class.java)
                 val quorate = context.getBean(Quorate::class.java)
-                quorate.lock("plain").runAsync { work.endless("plain") }
+                quorate.lock("plain").callAsync { work.endless("plain") }
                 work.locked()
                 work.lead()
                 eventually { work.running.size == 4 }

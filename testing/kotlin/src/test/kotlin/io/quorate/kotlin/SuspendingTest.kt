@@ -182,6 +182,7 @@ class SuspendingTest {
     fun runIsNotTheScopeFunctionOfKotlin() {
         val lock = quorate.lock("scope")
         lock.run { assertThat(lock.tryAcquire()).isEmpty() }
+        assertThat(lock.tryRun { assertThat(lock.tryRun(LIMIT) { it.ensureHeld() }).isTrue() }).isTrue()
     }
 
     @Test

@@ -91,7 +91,7 @@ public abstract class QueueIsolationContract extends RecipeContract {
             await(first.configPublisher(name).publishAsync(update));
         }
         for (String name : names) {
-            assertThat(await(first.configPublisher(name).currentAsync()).entries())
+            assertThat(await(first.configPublisher(name).readAsync()).entries())
                     .as("configuration %s", name)
                     .isEqualTo(ConfigEntries.ofText(Map.of("name", name)));
         }

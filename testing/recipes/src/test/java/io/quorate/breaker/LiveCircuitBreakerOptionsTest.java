@@ -44,13 +44,13 @@ final class LiveCircuitBreakerOptionsTest {
 
     @Test
     void componentThatIsRemovedTakesItsDefaultAgain() {
-        publish(ConfigUpdate.create().set("failureRateThreshold", "90").set("probeTimeout", "7s"));
+        publish(ConfigUpdate.create().set("failureRateThreshold", "90").set("trialTimeout", "7s"));
         model.eventually(() -> breaker.options().failureRateThreshold() == 90, "the breaker has the new ratio");
 
         publish(ConfigUpdate.create().remove("failureRateThreshold"));
 
         model.eventually(() -> breaker.options().failureRateThreshold() == 50, "the ratio is the default again");
-        assertThat(breaker.options().probeTimeout()).isEqualTo(Duration.ofSeconds(7));
+        assertThat(breaker.options().trialTimeout()).isEqualTo(Duration.ofSeconds(7));
     }
 
     @Test
@@ -60,7 +60,7 @@ final class LiveCircuitBreakerOptionsTest {
 
         publish(ConfigUpdate.create()
                 .set("failureRateThreshold", "900")
-                .set("probeTimeout", "1s")
+                .set("trialTimeout", "1s")
                 .force());
 
         model.eventually(() -> watcher.rejection().isPresent(), "the change is refused");

@@ -113,10 +113,10 @@ final class EditorTextTest {
             names = {"IN_UTF_16_LITTLE_ENDIAN", "IN_UTF_16_BIG_ENDIAN"})
     void parametersOfABreakerAreReadHoweverTheFileWasSaved(Saved saved) throws IOException {
         for (String comment : new String[] {"", "# of ana\n", "\n"}) {
-            byte[] file = saved.bytes(comment + "failureRateThreshold = 30\nprobeTimeout = 7s\n");
+            byte[] file = saved.bytes(comment + "failureRateThreshold = 30\ntrialTimeout = 7s\n");
             CircuitBreakerOptions expected = CircuitBreakerOptions.builder()
                     .failureRateThreshold(30)
-                    .probeTimeout(Duration.ofSeconds(7))
+                    .trialTimeout(Duration.ofSeconds(7))
                     .build();
             Properties read = new Properties();
             read.load(new InputStreamReader(new ByteArrayInputStream(file), StandardCharsets.UTF_8));

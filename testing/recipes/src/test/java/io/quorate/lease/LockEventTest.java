@@ -30,7 +30,7 @@ final class LockEventTest extends ModelClients {
         time().advance(MINUTE);
         time().after(Duration.ofSeconds(5), other::close);
 
-        assertThatThrownBy(() -> await(lock.runAsync(Duration.ofSeconds(2), CompletableFuture::completedFuture)))
+        assertThatThrownBy(() -> await(lock.callAsync(Duration.ofSeconds(2), CompletableFuture::completedFuture)))
                 .isInstanceOf(TimeoutExceededException.class);
         LockLease lease = lock.acquire();
         time().advance(Duration.ofSeconds(7));
@@ -79,7 +79,7 @@ final class LockEventTest extends ModelClients {
         DistributedLock lock = openObserved().lock(NAME);
         long begun = time().ticker().nanos();
         // A blocking call would also wait for the removal of its ticket, which is not part of the event.
-        assertThatThrownBy(() -> await(lock.runAsync(Duration.ofSeconds(25), CompletableFuture::completedFuture)))
+        assertThatThrownBy(() -> await(lock.callAsync(Duration.ofSeconds(25), CompletableFuture::completedFuture)))
                 .isInstanceOf(TimeoutExceededException.class);
         Duration waited = Duration.ofNanos(time().ticker().nanos() - begun);
         time().advance(MINUTE);

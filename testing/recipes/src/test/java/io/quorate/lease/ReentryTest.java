@@ -131,7 +131,7 @@ final class ReentryTest extends ModelClients {
                 assertThatThrownBy(() -> semaphore.run(SECOND, inner -> {})).hasMessageContaining("others hold it"));
         client.lock(NAME).run(lease -> {
             assertThatThrownBy(() -> ofOtherClient.run(SECOND, inner -> {})).hasMessageContaining("others hold it");
-            assertThatThrownBy(() -> await(client.lock(NAME).runAsync(SECOND, CompletableFuture::completedFuture)))
+            assertThatThrownBy(() -> await(client.lock(NAME).callAsync(SECOND, CompletableFuture::completedFuture)))
                     .hasMessageContaining("others hold it");
         });
     }

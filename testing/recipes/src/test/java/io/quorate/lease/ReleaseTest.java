@@ -112,7 +112,7 @@ final class ReleaseTest extends ModelClients {
         Quorate client = open("a");
         List<Lease> begun = new ArrayList<>();
         CompletableFuture<String> work = new CompletableFuture<>();
-        CompletableFuture<String> run = client.lock(NAME).runAsync(lease -> {
+        CompletableFuture<String> run = client.lock(NAME).callAsync(lease -> {
             begun.add(lease);
             return work;
         });

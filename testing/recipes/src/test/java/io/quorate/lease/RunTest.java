@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Key;
+import io.quorate.LockBusyException;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
+import io.quorate.TimeoutExceededException;
 import io.quorate.internal.client.AnotherThread;
 import io.quorate.internal.client.ScriptedSession;
 import io.quorate.lock.DistributedLock;
@@ -24,6 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,7 +87,7 @@ final class RunTest extends ModelClients {
         time().after(Duration.ofMillis(5), ahead::closeAsync);
         List<Lease> begun = new ArrayList<>();
         List<Boolean> heldAtEnd = new ArrayList<>();
-        CompletableFuture<String> run = lock.runAsync(MINUTE, lease -> {
+        CompletableFuture<String> run = lock.callAsync(MINUTE, lease -> {
             begun.add(lease);
             return CompletableFuture.supplyAsync(
                     () -> "done",
@@ -110,7 +113,7 @@ final class RunTest extends ModelClients {
     void stoppableStageIsStoppedBeforeTheRelease() throws InterruptedException {
         DistributedLock lock = open("a").lock(NAME);
         List<Boolean> held = new ArrayList<>();
-        CompletableFuture<String> run = lock.runAsync(lease -> new Stoppable(() -> held.add(lease.isHeld())));
+        CompletableFuture<String> run = lock.callAsync(lease -> new Stoppable(() -> held.add(lease.isHeld())));
         settle();
 
         run.cancel(false);
@@ -125,15 +128,15 @@ final class RunTest extends ModelClients {
         DistributedLock lock = open("a").lock(NAME);
         RuntimeException failure = new IllegalStateException("declined");
 
-        assertThat(await(lock.<String>runAsync(MINUTE, lease -> CompletableFuture.completedStage("done"))))
+        assertThat(await(lock.<String>callAsync(MINUTE, lease -> CompletableFuture.completedStage("done"))))
                 .isEqualTo("done");
-        assertThatThrownBy(() -> await(lock.runAsync(MINUTE, lease -> CompletableFuture.failedStage(failure))))
+        assertThatThrownBy(() -> await(lock.callAsync(MINUTE, lease -> CompletableFuture.failedStage(failure))))
                 .isSameAs(failure);
-        assertThatThrownBy(() -> await(lock.runAsync(MINUTE, lease -> {
+        assertThatThrownBy(() -> await(lock.callAsync(MINUTE, lease -> {
                     throw failure;
                 })))
                 .isSameAs(failure);
-        assertThatThrownBy(() -> await(lock.runAsync(MINUTE, lease -> null))).hasMessageContaining("returned null");
+        assertThatThrownBy(() -> await(lock.callAsync(MINUTE, lease -> null))).hasMessageContaining("returned null");
         assertThat(lock.tryAcquire()).isPresent();
     }
 
@@ -142,7 +145,7 @@ final class RunTest extends ModelClients {
         Quorate client = open("a", MINUTE);
         Session session = session(client);
         CompletableFuture<String> work = new CompletableFuture<>();
-        CompletableFuture<String> run = client.lock(NAME).runAsync(MINUTE, lease -> work);
+        CompletableFuture<String> run = client.lock(NAME).callAsync(MINUTE, lease -> work);
         settle();
         fixture().hang(session);
 
@@ -160,7 +163,7 @@ final class RunTest extends ModelClients {
     void lossCancelsTheStageAndFailsTheRun(String kind) {
         Quorate client = open("a");
         CompletableFuture<String> work = new CompletableFuture<>();
-        CompletableFuture<String> run = lock(client, kind).runAsync(MINUTE, lease -> work);
+        CompletableFuture<String> run = lock(client, kind).callAsync(MINUTE, lease -> work);
         settle();
 
         fixture().expire(session(client));
@@ -177,7 +180,7 @@ final class RunTest extends ModelClients {
             return CompletableFuture.completedFuture("done");
         };
 
-        assertThatThrownBy(() -> await(lock.runAsync(MINUTE, task))).isInstanceOf(OwnershipLostException.class);
+        assertThatThrownBy(() -> await(lock.callAsync(MINUTE, task))).isInstanceOf(OwnershipLostException.class);
         assertThatThrownBy(() -> lock.call(MINUTE, task::apply)).isInstanceOf(OwnershipLostException.class);
         settle();
         assertThat(Thread.interrupted()).isFalse();
@@ -189,7 +192,7 @@ final class RunTest extends ModelClients {
 
         assertThatThrownBy(() -> lock.call(lease -> CompletableFuture.completedFuture("done")))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("runAsync");
+                .hasMessageContaining("callAsync");
 
         settle();
         assertThat(await(lock.tryAcquireAsync())).isPresent();
@@ -279,7 +282,7 @@ final class RunTest extends ModelClients {
     void lossCancelsAStageWhoseCallerHasGivenUp() {
         Quorate client = open("a");
         CompletableFuture<String> work = new CompletableFuture<>();
-        CompletableFuture<String> run = client.lock(NAME).runAsync(lease -> work);
+        CompletableFuture<String> run = client.lock(NAME).callAsync(lease -> work);
         settle();
         run.cancel(true);
         assertThat(work).isNotDone();
@@ -294,9 +297,9 @@ final class RunTest extends ModelClients {
         await(open("holder").lock(NAME).acquireAsync());
         DistributedLock lock = open("a").lock(NAME);
 
-        assertThatThrownBy(() -> await(lock.runAsync(Duration.ZERO, CompletableFuture::completedFuture)))
+        assertThatThrownBy(() -> await(lock.callAsync(Duration.ZERO, CompletableFuture::completedFuture)))
                 .hasMessageContaining("others hold it");
-        assertThatThrownBy(() -> await(lock.runAsync(Duration.ofSeconds(1), CompletableFuture::completedFuture)))
+        assertThatThrownBy(() -> await(lock.callAsync(Duration.ofSeconds(1), CompletableFuture::completedFuture)))
                 .hasMessageContaining("others hold it");
     }
 
@@ -304,7 +307,7 @@ final class RunTest extends ModelClients {
     void runReleasesTheLockIfTheExecutorRefusesItsTask() throws InterruptedException {
         VirtualEventLoop callbacks = time().newEventLoop("stopped callbacks");
         Quorate client = open("a", options -> options.callbackExecutor(callbacks));
-        CompletableFuture<LockLease> run = client.lock(NAME).runAsync(CompletableFuture::completedFuture);
+        CompletableFuture<LockLease> run = client.lock(NAME).callAsync(CompletableFuture::completedFuture);
 
         callbacks.shutdown();
 
@@ -318,7 +321,7 @@ final class RunTest extends ModelClients {
         Quorate client = open("a", options -> options.callbackExecutor(callbacks));
         CompletableFuture<String> work = new CompletableFuture<>();
 
-        CompletableFuture<String> run = client.lock(NAME).runAsync(lease -> {
+        CompletableFuture<String> run = client.lock(NAME).callAsync(lease -> {
             callbacks.pause(Duration.ofSeconds(1));
             ((TicketLease) lease).lose(Lease.LossCause.SESSION_CLOSED);
             return work;
@@ -327,5 +330,84 @@ final class RunTest extends ModelClients {
 
         assertThat(work).isCancelled();
         assertThat(run).isCompletedExceptionally();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "lock,lock,orders",
+        "semaphore,semaphore,orders",
+        "write,read,orders",
+        "read,write,orders",
+        "multi,lock,orders other"
+    })
+    void busyLockIsNamedOrSkipped(String kind, String rivalKind, String name) throws InterruptedException {
+        Acquirable<?> lock = lock(open("a"), kind);
+        LockLease held = lock(open("b"), rivalKind).acquire();
+        AtomicInteger runs = new AtomicInteger();
+        for (Duration wait : List.of(Duration.ZERO, Duration.ofSeconds(1))) {
+            for (ThrowingCallable call : List.<ThrowingCallable>of(
+                    () -> lock.acquire(wait),
+                    () -> lock.run(wait, lease -> runs.incrementAndGet()),
+                    () -> await(lock.callAsync(wait, CompletableFuture::completedFuture)))) {
+                assertThatThrownBy(call)
+                        .isInstanceOfSatisfying(
+                                LockBusyException.class,
+                                busy -> assertThat(busy.lockName()).isEqualTo(name));
+            }
+            assertThat(lock.tryRun(wait, lease -> runs.incrementAndGet())).isFalse();
+        }
+        held.close();
+
+        assertThat(lock.tryRun(lease -> runs.incrementAndGet())).isTrue();
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void tryRunIsReentrant() throws InterruptedException {
+        DistributedLock lock = open("a").lock(NAME);
+        List<Long> tokens = new ArrayList<>();
+
+        assertThat(lock.tryRun(outer -> {
+                    lock.tryRun(inner -> tokens.add(inner.token()));
+                    assertThat(tokens).containsExactly(outer.token());
+                }))
+                .isTrue();
+    }
+
+    @Test
+    void tryRunPassesOnTheExceptionsOfItsTask() {
+        DistributedLock lock = open("a").lock(NAME);
+        DistributedLock sameName = open("b").lock(NAME);
+        TimeoutException checked = new TimeoutException();
+
+        assertThatThrownBy(() -> lock.tryRun(lease -> sameName.acquire(Duration.ZERO)))
+                .isInstanceOf(LockBusyException.class);
+        assertThatThrownBy(() -> lock.tryRun(lease -> {
+                    throw checked;
+                }))
+                .isSameAs(checked);
+    }
+
+    @Test
+    void tryRunThrowsInAnOutage() {
+        Quorate client = open("a", options -> options.operationTimeout(Duration.ofSeconds(1)));
+        Session session = session(client);
+        fixture().hang(session);
+
+        assertThatThrownBy(() -> client.lock(NAME).tryRun(lease -> {}))
+                .isExactlyInstanceOf(TimeoutExceededException.class);
+        fixture().restore(session);
+    }
+
+    @Test
+    void lossInterruptsTheTaskOfTryRun() {
+        Quorate client = open("a");
+
+        assertThatThrownBy(() -> client.lock(NAME).tryRun(lease -> {
+                    fixture().expire(session(client));
+                    eventually(Thread.currentThread()::isInterrupted, "the task is interrupted");
+                }))
+                .isInstanceOf(OwnershipLostException.class);
+        assertThat(Thread.interrupted()).isFalse();
     }
 }

@@ -11,6 +11,7 @@ import io.quorate.QuorateException;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.Permission;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.ConfigWatcher;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderLatch;
@@ -114,7 +115,7 @@ final class FleetGrowthTest extends ModelClients {
     }
 
     private CompletableFuture<?> hold(Acquirable<?> lock) {
-        return lock.runAsync(lease -> work());
+        return lock.callAsync(lease -> work());
     }
 
     private CompletableFuture<Void> work() {
@@ -124,7 +125,7 @@ final class FleetGrowthTest extends ModelClients {
     }
 
     private void publishTo(List<Quorate> fleet) {
-        fleet.forEach(client -> client.watchConfig(NAME, Pool.class));
+        fleet.forEach(client -> ConfigWatcher.builder(NAME, Pool.class).start(client));
         for (String size : List.of("1", "2")) {
             settle();
             await(fleet.get(0)

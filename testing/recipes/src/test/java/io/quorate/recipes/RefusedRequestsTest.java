@@ -13,6 +13,7 @@ import io.quorate.barrier.Arrival;
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.ConfigWatcher;
 import io.quorate.group.Membership;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
@@ -126,7 +127,7 @@ final class RefusedRequestsTest extends RecipeContract {
         await(other.configPublisher(NAME).publishAsync(ConfigUpdate.create().set("size", "8")));
         Limited limited = new Limited(Kind.STORAGE);
         Subscription reached = limited.reach(0);
-        await(limited.client.watchConfig(NAME, Pool.class).awaitAsync(any -> true));
+        await(ConfigWatcher.builder(NAME, Pool.class).start(limited.client).awaitAsync(any -> true));
         passSeconds(3);
 
         reached.close();

@@ -71,7 +71,7 @@ final class UserCodeTable {
             if (fault == Misbehaviour.STEPS_DOWN) {
                 return method.matches(".*\\.(task|asyncTask|onElected|onStop|runOnThread)");
             }
-            return !fault.needsStage() || method.matches(".*\\.(asyncTask|runAsync|executeAsync|callAsync)");
+            return !fault.needsStage() || method.matches(".*\\.(asyncTask|callAsync)");
         }
 
         @Override
@@ -265,8 +265,11 @@ final class UserCodeTable {
     private static List<Row> locks() {
         return List.of(
                 lock("Acquirable.run", (user, lock) -> user.expectOutcome(() -> lock.run(LONG, lease -> user.act()))),
+                lock(
+                        "Acquirable.tryRun",
+                        (user, lock) -> user.expectOutcome(() -> lock.tryRun(LONG, lease -> user.act()))),
                 lock("Acquirable.call", (user, lock) -> user.expectOutcome(() -> lock.call(LONG, user::returning))),
-                lock("Acquirable.runAsync", (user, lock) -> user.expectOutcome(lock.runAsync(lease -> user.stage()))),
+                lock("Acquirable.callAsync", (user, lock) -> user.expectOutcome(lock.callAsync(lease -> user.stage()))),
                 lock("LockLease.onRevokeRequested", (user, lock) -> {
                     LockLease lease = user.time.await(lock.acquireAsync());
                     lease.onRevokeRequested(request -> user.act());
@@ -421,17 +424,25 @@ final class UserCodeTable {
 
     private static List<Row> calls() {
         return List.of(
-                guarded("execute", (user, it) -> user.expectOutcome(() -> it.execute(user::stage))),
-                guarded("executeAsync", (user, it) -> user.expectOutcome(it.executeAsync(user::stage))),
+                guarded("call", (user, it) -> user.expectOutcome(() -> it.call(user::stage))),
+                guarded("callAsync", (user, it) -> user.expectOutcome(it.callAsync(user::stage))),
                 guarded("run", (user, it) -> user.expectOutcome(() -> it.run(user::act))),
                 predicate("ignoreException", (user, it) -> it.ignoreException(failure -> user.returning(false))),
                 predicate("recordException", (user, it) -> it.recordException(failure -> user.returning(true))),
-                predicate("recordResult", (user, it) -> it.recordResult(result -> user.returning(false))),
+                new Row("CircuitBreakerOptions.Builder.recordResult", user -> {
+                    CircuitBreaker breaker = breaker(
+                            user, CircuitBreakerOptions.builder().recordResult(result -> user.returning(false)));
+                    user.expectOutcome(() -> breaker.call(() -> "result"));
+                    user.pass(1);
+                    assertThat(breaker.tryAcquirePermission().isEmpty())
+                            .as("is open")
+                            .isEqualTo(user.fault.fails());
+                }),
                 new Row("CircuitBreaker.onChange", user -> {
                     CircuitBreaker breaker = breaker(user, CircuitBreakerOptions.builder());
                     breaker.onChange(change -> user.act());
                     breaker.transitionTo(CircuitBreaker.State.HALF_OPEN);
-                    user.expectNextCall(() -> breaker.executeAsync(UserCodeTable::failedCall));
+                    user.expectNextCall(() -> breaker.callAsync(UserCodeTable::failedCall));
                 }),
                 new Row("GuardedBackend.onChange", user -> {
                     try (GuardedBackend guard = GuardedBackend.around(
@@ -475,9 +486,8 @@ final class UserCodeTable {
             String method, BiFunction<FaultyUser, CircuitBreakerOptions.Builder, CircuitBreakerOptions.Builder> set) {
         return new Row("CircuitBreakerOptions.Builder." + method, user -> {
             CircuitBreaker breaker = breaker(user, set.apply(user, CircuitBreakerOptions.builder()));
-            assertThat(breaker.<String, RuntimeException>execute(() -> "result"))
-                    .isEqualTo("result");
-            assertThat(breaker.executeAsync(UserCodeTable::failedCall)).isCompletedExceptionally();
+            assertThat(breaker.<String, RuntimeException>call(() -> "result")).isEqualTo("result");
+            assertThat(breaker.callAsync(UserCodeTable::failedCall)).isCompletedExceptionally();
             user.pass(1);
             assertThat(breaker.tryAcquirePermission()).isEmpty();
         });

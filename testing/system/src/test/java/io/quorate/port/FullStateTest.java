@@ -80,7 +80,7 @@ final class FullStateTest {
 
                 client.lock("cleanup").acquire(TIMEOUT).close();
                 queue.take(TIMEOUT).release();
-                assertThat(client.configPublisher("old").delete(false)).isTrue();
+                assertThat(client.configPublisher("old").delete()).isTrue();
                 for (int i = 0; i < 48; i++) {
                     queue.poll(TIMEOUT).orElseThrow().done();
                 }

@@ -110,7 +110,7 @@ final class ConfigCommandTest {
 
         assertThat(out.strip()).isEqualTo("published revision 2: 2 keys changed, 1 removed");
         assertThat(err).doesNotContain("hunter2");
-        assertThat(shop.current().entries().keys()).containsExactly("a", "b");
+        assertThat(shop.read().entries().keys()).containsExactly("a", "b");
         expect(0, "apply", "shop", file, "--json");
         assertThat(json().get("outcome").asString()).isEqualTo("unchanged");
         assertThat(shop.history()).hasSize(2);
@@ -149,7 +149,7 @@ final class ConfigCommandTest {
             expect(0, "export", "shop", file);
             expect(0, "apply", "shop", file);
 
-            assertThat(shop.current().revision()).as("seed %d", seed).isEqualTo(revision);
+            assertThat(shop.read().revision()).as("seed %d", seed).isEqualTo(revision);
         }
     }
 
@@ -176,7 +176,7 @@ final class ConfigCommandTest {
         expect(0, "apply", "shop", directory.resolve("a.yaml"), "--force");
 
         assertThat(out).contains("revision 2: 1 key removed");
-        assertThat(shop.current().entries()).isEqualTo(ConfigEntries.EMPTY);
+        assertThat(shop.read().entries()).isEqualTo(ConfigEntries.EMPTY);
     }
 
     @Test
@@ -215,7 +215,7 @@ final class ConfigCommandTest {
         expect(0, "apply", "shop", "--force", file("twice.yml", "a.b: 1\na:\n  b: 2\n"));
         expect(0, "apply", "shop", file("twice.properties", "limit=1\nlimit=2\n"));
 
-        assertThat(shop.current().entries().text("limit")).contains("2");
+        assertThat(shop.read().entries().text("limit")).contains("2");
     }
 
     @Test
@@ -234,7 +234,7 @@ final class ConfigCommandTest {
         expect(ExitStatus.FAILED, "publish", "shop", "limit=1", "--rollout=1", "--force");
         expect(ExitStatus.FAILED, "publish", "shop");
 
-        assertThat(shop.current().revision()).isZero();
+        assertThat(shop.read().revision()).isZero();
     }
 
     @Test
@@ -246,7 +246,7 @@ final class ConfigCommandTest {
         expect(0, "publish", "shop", "--remove", "pool.maxSize");
         expect(ExitStatus.FAILED, "publish", "shop", "--remove", "pool.maxSize", "--dry-run");
 
-        assertThat(shop.current().entries().keys()).containsExactly("limit");
+        assertThat(shop.read().entries().keys()).containsExactly("limit");
     }
 
     @Test
@@ -362,7 +362,7 @@ final class ConfigCommandTest {
         until(() -> config("status", "shop") == 0);
         assertThat(out).contains("canary");
         expect(0, "promote", "shop", 3);
-        assertThat(shop.current().entries().text("limit")).contains("3");
+        assertThat(shop.read().entries().text("limit")).contains("3");
     }
 
     @Test

@@ -156,26 +156,26 @@ final class NewInstance {
         assertThat(prices.history())
                 .extracting(each -> each.revision() + ":" + each.author() + ":" + each.comment())
                 .containsExactly("2:bob:", "1:ann:spring");
-        ConfigPublisher.Content current = prices.current();
+        ConfigPublisher.Content current = prices.read();
         assertThat(current.entries().keys()).containsExactly("discount", "hosts[https://example.org]");
 
         assertThat(prices.publish(ConfigUpdate.rollbackTo(1).by("cy")).revision())
                 .isEqualTo(3);
-        assertThat(prices.current().entries()).isEqualTo(ConfigEntries.ofText(Map.of("discount", "5")));
+        assertThat(prices.read().entries()).isEqualTo(ConfigEntries.ofText(Map.of("discount", "5")));
         assertThat(prices.diff(2, 3).from()).isEqualTo(current);
         assertThat(prices.history()).as("the length of the history").hasSize(2);
 
         // The rollout has ended with its session, and its number is not used again.
         ConfigPublisher pool = client.configPublisher("pool");
-        assertThat(pool.current().entries().text("size")).contains("1");
+        assertThat(pool.read().entries().text("size")).contains("1");
         assertThat(pool.publish(ConfigUpdate.create().set("size", "3")).revision())
                 .isEqualTo(3);
 
         ConfigPublisher limits = client.configPublisher("limits");
-        assertThat(limits.current().entries().text("cart")).contains("10");
+        assertThat(limits.read().entries().text("cart")).contains("10");
         limits.publish(
                 ConfigUpdate.promote(limits.status().canary().orElseThrow().revision()));
-        assertThat(limits.current().entries().text("cart")).contains("20");
+        assertThat(limits.read().entries().text("cart")).contains("20");
     }
 
     private void finishTasks() throws InterruptedException {

@@ -98,8 +98,8 @@ final class OperatedShop implements AutoCloseable {
                         .toList(),
                 client.semaphore("exports", 4).permitsOverride(),
                 List.copyOf(Queues.read(client.admin().watchConfigs()).keySet()),
-                client.configPublisher("limits").current().entries(),
-                client.configPublisher("prices").current().entries(),
+                client.configPublisher("limits").read().entries(),
+                client.configPublisher("prices").read().entries(),
                 invoices.view().setAside().size());
     }
 

@@ -275,7 +275,7 @@ final class QuorateCommandTest {
     @Test
     void breakerIsShownAndOverridden() throws Exception {
         CircuitBreaker breaker = client.circuitBreaker("payments");
-        breaker.execute(() -> "paid");
+        breaker.call(() -> "paid");
         assertThat(runHere("breaker", "list")).isZero();
         assertThat(runHere("breaker", "show", "payments")).isZero();
 

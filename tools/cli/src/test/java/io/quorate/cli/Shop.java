@@ -119,12 +119,12 @@ final class Shop {
                 .isEqualTo(history)
                 .extracting(ConfigPublisher.Revision::revision)
                 .containsExactly(3L, 2L);
-        assertThat(prices.current().revision()).isEqualTo(3);
+        assertThat(prices.read().revision()).isEqualTo(3);
         assertThat(prices.diff(2, 3).added()).containsExactly("item");
         assertThat(prices.publish(ConfigUpdate.rollbackTo(2).by("cy")).revision())
                 .isEqualTo(4);
         assertThat(prices.history()).hasSize(2);
-        assertThat(prices.current().entries().keys()).containsExactly("discount");
+        assertThat(prices.read().entries().keys()).containsExactly("discount");
 
         assertThat(client.atomicLong("sold").addAndGet(1)).isEqualTo(43);
         assertThat(client.atomicValue("motto", ValueCodec.text(), "").get()).isEqualTo("cheap");

@@ -57,7 +57,7 @@ final class ConfigDetails {
 
     private static CompletableFuture<Stored> read(ConfigPublisher publisher) {
         CompletableFuture<List<String>> keys = publisher
-                .currentAsync()
+                .readAsync()
                 .thenApply(content -> List.copyOf(content.entries().keys()));
         return emptyIfDamaged(publisher.historyAsync()).thenCombine(emptyIfDamaged(keys), Stored::new);
     }

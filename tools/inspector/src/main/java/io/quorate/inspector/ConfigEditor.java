@@ -160,10 +160,10 @@ final class ConfigEditor {
 
     private ConfigUpdate update(Map<String, String> order) throws InterruptedException {
         ConfigUpdate update = switch (required(order, "action")) {
-            case "publish" -> edit(order).on(number(order, "base")).requireAnswer();
+            case "publish" -> edit(order).ifRevision(number(order, "base")).requireAnswer();
             case "promote" ->
                 ConfigUpdate.promote(number(order, "revision"))
-                        .on(number(order, "base"))
+                        .ifRevision(number(order, "base"))
                         .requireAnswer();
             case "rollback" -> rollback(order);
             default -> throw new IllegalArgumentException("there is no such action");
@@ -180,11 +180,11 @@ final class ConfigEditor {
     /** Requires no answer, because the published revision may be the reason why the instances hang. */
     private static ConfigUpdate rollback(Map<String, String> order) {
         ConfigUpdate update = ConfigUpdate.rollbackTo(number(order, "revision"));
-        return order.containsKey("base") ? update.on(number(order, "base")) : update;
+        return order.containsKey("base") ? update.ifRevision(number(order, "base")) : update;
     }
 
     private ConfigUpdate edit(Map<String, String> order) throws InterruptedException {
-        Set<String> published = publisher(order).current().entries().keys();
+        Set<String> published = publisher(order).read().entries().keys();
         ConfigUpdate update = ConfigUpdate.create();
         for (String key : names(order, "remove:")) {
             update = update.remove(key);

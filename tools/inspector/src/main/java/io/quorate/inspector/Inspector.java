@@ -3,6 +3,7 @@ package io.quorate.inspector;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.Bytes;
+import io.quorate.Incubating;
 import io.quorate.Quorate;
 import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.slf4j.Logger;
  * watches the backend only while a page is open. Give it a client of its own if the application is busy: all clients of
  * a backend see the same.
  */
+@Incubating
 public final class Inspector implements AutoCloseable {
 
     private static final Logger log = EscapingLogger.of(Inspector.class);

@@ -2,6 +2,7 @@ package io.quorate.inspector;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Incubating;
 import io.quorate.internal.Durations;
 import java.time.Duration;
 
@@ -10,6 +11,7 @@ import java.time.Duration;
  *
  * <p>Immutable; made by a {@linkplain #builder builder}.
  */
+@Incubating
 public final class InspectorOptions {
 
     private final int port;

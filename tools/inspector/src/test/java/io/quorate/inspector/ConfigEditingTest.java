@@ -99,7 +99,7 @@ final class ConfigEditingTest {
         run("a", ConfigWatcher.builder("shop", Shop.class));
         run("b", ConfigWatcher.builder("shop", CarelessShop.class));
         post(200, ACT, "set:gateway", SECRET + "b", "set:next", SECRET, "later:next", "");
-        long second = publisher.current().revision();
+        long second = publisher.read().revision();
         post(200, ACT, "set:limit", "6", "instance:b", "");
         long canary = publisher.status().canary().orElseThrow().revision();
 
@@ -109,7 +109,7 @@ final class ConfigEditingTest {
         assertThat(difference.findValuesAsString("key")).containsExactly("gateway", "next");
         assertThat(difference.at("/rows/0/before/hidden").asString()).contains("secret");
         post(200, ACT, "action", "promote", "revision", canary);
-        assertThat(publisher.current().entries().text("gateway")).contains(SECRET + "b");
+        assertThat(publisher.read().entries().text("gateway")).contains(SECRET + "b");
     }
 
     @Test
@@ -190,7 +190,7 @@ final class ConfigEditingTest {
         rollOut(200, "1h", "action", "rollback", "revision", first);
         awaitItem("/rollout/outcome", "revision 3 was withdrawn: a is unhealthy: it is slow");
         awaitItem("/history/0/withdrawn", "a is unhealthy: it is slow");
-        assertThat(publisher.current().revision()).isEqualTo(2);
+        assertThat(publisher.read().revision()).isEqualTo(2);
     }
 
     @Test
@@ -221,7 +221,7 @@ final class ConfigEditingTest {
         inspector.close();
 
         await().atMost(WAIT_LIMIT).until(() -> publisher.status().canary().isEmpty());
-        assertThat(publisher.current().revision()).isEqualTo(first);
+        assertThat(publisher.read().revision()).isEqualTo(first);
     }
 
     @Test
@@ -272,7 +272,7 @@ final class ConfigEditingTest {
 
         post(409, ACT, "set:limit", "6", "base", first, "force", true);
         post(409, ACT, "action", "rollback", "revision", first, "base", first);
-        assertThat(publisher.current().entries().keys()).containsExactly("gateway");
+        assertThat(publisher.read().entries().keys()).containsExactly("gateway");
     }
 
     @Test
@@ -412,7 +412,7 @@ final class ConfigEditingTest {
     private String order(Object... fields) throws InterruptedException {
         Map<Object, Object> order =
                 new HashMap<>(Map.of("action", "publish", "name", "shop", "confirmed", "shop", "reason", "a test"));
-        order.put("base", publisher.current().revision());
+        order.put("base", publisher.read().revision());
         for (int i = 0; i < fields.length; i += 2) {
             order.put(fields[i], fields[i + 1]);
         }

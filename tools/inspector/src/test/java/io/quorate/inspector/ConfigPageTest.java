@@ -62,7 +62,7 @@ final class ConfigPageTest extends PageInBrowser {
             tryAndWithdrawCanary(service);
             surviveForcedValue(service);
             rollBackAndPromote(service);
-            assertThat(publisher.current().entries().text("gateway")).contains(PriceService.SECRET);
+            assertThat(publisher.read().entries().text("gateway")).contains(PriceService.SECRET);
         }
     }
 
@@ -261,7 +261,7 @@ final class ConfigPageTest extends PageInBrowser {
         click("Check");
         submit("Publish");
 
-        assertThat(publisher.current().entries().text("document")).contains(edited);
+        assertThat(publisher.read().entries().text("document")).contains(edited);
         awaitText("aside", "a greater limit");
         click("Changes");
         awaitText(".values", "document changed", "\"limit\": 2", "Hidden");

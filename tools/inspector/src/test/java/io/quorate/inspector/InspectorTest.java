@@ -201,7 +201,7 @@ final class InspectorTest {
     @Test
     void instanceThatRefusesAConfigurationIsShownWithTheReason() throws Exception {
         ana.configPublisher("shop").publish(ConfigUpdate.create().set("limit", "5"));
-        long good = ana.configPublisher("shop").current().revision();
+        long good = ana.configPublisher("shop").read().revision();
         ana.watchConfig("shop", Shop.class).await(WAIT_LIMIT);
         ana.configPublisher("shop")
                 .publish(ConfigUpdate.create().set("limit", "many").force().because("a typing error"));
@@ -231,8 +231,7 @@ final class InspectorTest {
                                         "shop"))
                         .statusCode())
                 .isEqualTo(200);
-        assertThat(ana.configPublisher("shop").current().entries().text("limit"))
-                .contains("5");
+        assertThat(ana.configPublisher("shop").read().entries().text("limit")).contains("5");
     }
 
     @Test

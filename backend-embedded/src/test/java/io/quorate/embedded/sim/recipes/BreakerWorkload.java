@@ -42,7 +42,7 @@ final class BreakerWorkload implements Workload {
                 .minimumNumberOfCalls(10)
                 .consecutiveFailureThreshold(10)
                 .waitDurationInOpenState(Duration.ofMillis(engine.random().between(30, 300)))
-                .probeTimeout(Duration.ofMillis(500))
+                .trialTimeout(Duration.ofMillis(500))
                 .permittedNumberOfCallsInHalfOpenState(1 + engine.random().below(3))
                 .build();
         changeLater();
@@ -53,7 +53,7 @@ final class BreakerWorkload implements Workload {
                 ? options
                 : options.toBuilder()
                         .minimumNumberOfCalls(5)
-                        .probeTimeout(Duration.ofMillis(200))
+                        .trialTimeout(Duration.ofMillis(200))
                         .build();
     }
 

@@ -160,7 +160,7 @@ final class ConfigWorkload implements Workload {
             long canary = truth.canary();
             long earlier = random.between(0, truth.catchUp().published());
             ConfigUpdate update = switch (kind) {
-                case PUBLISH -> random.chance(0.3) ? change().on(last == null ? 0 : last.revision()) : change();
+                case PUBLISH -> random.chance(0.3) ? change().ifRevision(last == null ? 0 : last.revision()) : change();
                 case FORCE -> change().force().keepHistory(random.chance(0.3) ? 2 : 20);
                 case ROLLBACK -> ConfigUpdate.rollbackTo(earlier);
                 case CANARY -> forSome(change());

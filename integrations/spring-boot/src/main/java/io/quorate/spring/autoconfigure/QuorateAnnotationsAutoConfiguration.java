@@ -17,7 +17,7 @@ import org.springframework.context.annotation.Lazy;
  * off, and the startup then fails if methods would run unguarded, or if a required import would be ignored.
  */
 @AutoConfiguration
-@Import(AnnotationConfiguration.class)
+@Import({AnnotationConfiguration.class, BusyLockStatus.class})
 public final class QuorateAnnotationsAutoConfiguration {
 
     QuorateAnnotationsAutoConfiguration() {}

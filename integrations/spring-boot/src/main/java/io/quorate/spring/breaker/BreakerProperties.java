@@ -90,7 +90,7 @@ record BreakerProperties(
      * @param slowCallRateThreshold Percentage of slow calls at which the breaker opens. 50 by default.
      * @param waitDurationInOpenState Time before each trial. 5 seconds by default.
      * @param permittedNumberOfCallsInHalfOpenState Most calls in one trial. 10 by default.
-     * @param probeTimeout Time for which the breaker waits for a trial call. 3 seconds by default.
+     * @param trialTimeout Time for which the breaker waits for a trial call. 3 seconds by default.
      * @param recordExceptions Exceptions that count as failures, with their subclasses. By default all do.
      * @param ignoreExceptions Exceptions that do not count at all.
      */
@@ -105,7 +105,7 @@ record BreakerProperties(
             @Nullable Double slowCallRateThreshold,
             @Nullable Duration waitDurationInOpenState,
             @Nullable Integer permittedNumberOfCallsInHalfOpenState,
-            @Nullable Duration probeTimeout,
+            @Nullable Duration trialTimeout,
             @DefaultValue List<Class<?>> recordExceptions,
             @DefaultValue List<Class<?>> ignoreExceptions) {
 
@@ -121,7 +121,7 @@ record BreakerProperties(
             Optional.ofNullable(waitDurationInOpenState).ifPresent(builder::waitDurationInOpenState);
             Optional.ofNullable(permittedNumberOfCallsInHalfOpenState)
                     .ifPresent(builder::permittedNumberOfCallsInHalfOpenState);
-            Optional.ofNullable(probeTimeout).ifPresent(builder::probeTimeout);
+            Optional.ofNullable(trialTimeout).ifPresent(builder::trialTimeout);
 
             if (!recordExceptions.isEmpty()) {
                 builder.recordException(anyOf(recordExceptions));

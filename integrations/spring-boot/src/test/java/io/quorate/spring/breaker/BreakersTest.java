@@ -60,7 +60,7 @@ final class BreakersTest {
                 "3",
                 "permitted-number-of-calls-in-half-open-state",
                 "8",
-                "probe-timeout",
+                "trial-timeout",
                 "4s",
                 "sliding-window-size",
                 "6"));
@@ -105,7 +105,7 @@ final class BreakersTest {
             instances.bank.sliding-window-size=0         | quorate.breakers.instances.bank: slidingWindowSize
             instances.bank.failure-rate=0.5              | failure-rate] were left unbound
             bank.failure-rate-threshold=50               | bank.failure-rate-threshold] were left unbound
-            defaults.probe-timeout=soon                  | soon
+            defaults.trial-timeout=soon                  | soon
             defaults.ignore-exceptions=java.lang.String  | is not an exception
             defaults.record-exceptions=no.Such           | no.Such
             """)

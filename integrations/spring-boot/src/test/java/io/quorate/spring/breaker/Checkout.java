@@ -9,7 +9,7 @@ record Checkout(Quorate quorate) {
 
     String pay(Callable<String> bank) throws Exception {
         try {
-            return quorate.circuitBreaker("bank").execute(bank::call);
+            return quorate.circuitBreaker("bank").call(bank::call);
         } catch (CircuitBreakerOpenException e) {
             return "Pay later";
         }

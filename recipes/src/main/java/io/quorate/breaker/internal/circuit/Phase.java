@@ -93,7 +93,7 @@ public sealed interface Phase {
          */
         State verdict(long now, CircuitBreakerOptions options) {
             hasTimedOut = running > 0
-                    && now - lastStartNanos >= options.probeTimeout().toNanos();
+                    && now - lastStartNanos >= options.trialTimeout().toNanos();
             CallCounts calls = hasTimedOut ? ended.plus(new CallCounts(running, running, 0)) : ended;
             if (!hasSucceeded) {
                 return calls.calls() > 0 ? State.OPEN : State.HALF_OPEN;

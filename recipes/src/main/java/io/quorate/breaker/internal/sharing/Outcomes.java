@@ -40,10 +40,15 @@ final class Outcomes {
                 .orElse(failure);
     }
 
-    @SuppressWarnings("NullAway") // A predicate must accept any result, null included.
+    /** Throws the exception of the predicate. As in Resilience4j, null is a success that the predicate never sees. */
     static Outcome ofResult(@Nullable Object result, CircuitBreaker breaker) {
+        return result != null && breaker.options().recordResult().test(result) ? Outcome.FAILURE : Outcome.SUCCESS;
+    }
+
+    /** Judges the result of a stage that the caller already has, so that an exception could not reach it. */
+    static Outcome ofLateResult(@Nullable Object result, CircuitBreaker breaker) {
         try {
-            return breaker.options().recordResult().test(result) ? Outcome.FAILURE : Outcome.SUCCESS;
+            return ofResult(result, breaker);
         } catch (Throwable e) {
             return thrown(e, breaker);
         }

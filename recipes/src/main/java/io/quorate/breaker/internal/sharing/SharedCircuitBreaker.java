@@ -172,23 +172,27 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
     private <T extends @Nullable Object, E extends Exception> T call(Work<T, E> work, boolean hasResult) throws E {
         Call call = admit();
         T result;
+        Outcome outcome;
         try {
             result = work.call();
+            outcome = hasResult && !(result instanceof CompletionStage)
+                    ? Outcomes.ofResult(result, this)
+                    : Outcome.SUCCESS;
         } catch (Throwable failure) {
             end(call, Outcomes.ofFailure(failure, this));
             throw failure;
         }
         if (result instanceof CompletionStage<?> stage) {
-            stage.whenComplete((value, failure) ->
-                    end(call, failure == null ? Outcomes.ofResult(value, this) : Outcomes.ofFailure(failure, this)));
+            stage.whenComplete((value, failure) -> end(
+                    call, failure == null ? Outcomes.ofLateResult(value, this) : Outcomes.ofFailure(failure, this)));
         } else {
-            end(call, hasResult ? Outcomes.ofResult(result, this) : Outcome.SUCCESS);
+            end(call, outcome);
         }
         return result;
     }
 
     @Override
-    public <T extends @Nullable Object, E extends Exception> T execute(Work<T, E> call) throws E {
+    public <T extends @Nullable Object, E extends Exception> T call(Work<T, E> call) throws E {
         return call(requireNonNull(call, "call"), true);
     }
 
@@ -204,7 +208,7 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
     }
 
     @Override
-    public <T extends @Nullable Object> CompletableFuture<T> executeAsync(Supplier<? extends CompletionStage<T>> call) {
+    public <T extends @Nullable Object> CompletableFuture<T> callAsync(Supplier<? extends CompletionStage<T>> call) {
         requireNonNull(call, "call");
         Permit permit;
         try {
@@ -216,12 +220,18 @@ final class SharedCircuitBreaker implements CircuitBreaker, Sharing.Breaker {
         try {
             CompletionStage<T> stage = call.get();
             stage.handle((result, failure) -> {
-                if (failure == null) {
-                    permit.settle(() -> Outcomes.ofResult(result, this));
-                    return outcome.complete(result);
+                Throwable thrown = failure;
+                if (thrown == null) {
+                    try {
+                        Outcome judged = Outcomes.ofResult(result, this);
+                        permit.settle(() -> judged);
+                        return outcome.complete(result);
+                    } catch (Throwable e) {
+                        thrown = e;
+                    }
                 }
-                permit.onError(failure);
-                return outcome.completeExceptionally(UserCode.readable(failure));
+                permit.onError(thrown);
+                return outcome.completeExceptionally(UserCode.readable(thrown));
             });
             outcome.whenComplete((result, failure) -> {
                 // The permit is still open only if the caller has completed the future, as by a timeout.

@@ -56,12 +56,12 @@ public final class StoredPublisher implements ConfigPublisher {
     }
 
     @Override
-    public CompletableFuture<Content> currentAsync() {
+    public CompletableFuture<Content> readAsync() {
         return later(Effect.READ, "reading", (store, call) -> readCurrent(store));
     }
 
     @Override
-    public Content current() throws InterruptedException {
+    public Content read() throws InterruptedException {
         return await(Effect.READ, "reading", Duration.ZERO, (store, call) -> readCurrent(store));
     }
 
@@ -171,13 +171,23 @@ public final class StoredPublisher implements ConfigPublisher {
     }
 
     @Override
-    public CompletableFuture<Boolean> deleteAsync(boolean evenIfWatched) {
-        return later(Effect.CHANGE, "deleting", deletion(evenIfWatched));
+    public CompletableFuture<Boolean> deleteAsync() {
+        return later(Effect.CHANGE, "deleting", deletion(false));
     }
 
     @Override
-    public boolean delete(boolean evenIfWatched) throws InterruptedException {
-        return await(Effect.CHANGE, "deleting", Duration.ZERO, deletion(evenIfWatched));
+    public boolean delete() throws InterruptedException {
+        return await(Effect.CHANGE, "deleting", Duration.ZERO, deletion(false));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> forceDeleteAsync() {
+        return later(Effect.CHANGE, "deleting", deletion(true));
+    }
+
+    @Override
+    public boolean forceDelete() throws InterruptedException {
+        return await(Effect.CHANGE, "deleting", Duration.ZERO, deletion(true));
     }
 
     private Operation<Boolean> deletion(boolean evenIfWatched) {

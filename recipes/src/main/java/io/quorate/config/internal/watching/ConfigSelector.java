@@ -100,6 +100,7 @@ final class ConfigSelector<T> {
     private final Timer nextAttempt;
     private final Listener<T> listener;
     private final Backoff attempts = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
+    private final CompletableFuture<Boolean> firstDecision = new CompletableFuture<>();
     private volatile @Nullable Rejection rejection;
 
     /** Why the defaults are not enough while nothing is published. */
@@ -128,6 +129,14 @@ final class ConfigSelector<T> {
     /** Returns why the newest state is not current; empty if it is. */
     Optional<Rejection> rejection() {
         return Optional.ofNullable(rejection);
+    }
+
+    /**
+     * Returns the future that completes when the first state of the backend, or an earlier revision, is current, or
+     * when none of them is valid. Any thread may call it, and complete the future to end the wait.
+     */
+    CompletableFuture<Boolean> firstDecision() {
+        return firstDecision;
     }
 
     /** Names an origin in a message. */
@@ -245,6 +254,9 @@ final class ConfigSelector<T> {
             }
         }
         listener.onDecided();
+        if (current != null) {
+            firstDecision.complete(true);
+        }
     }
 
     private List<String> adoptPublished(Offer offer, @Nullable Rejection remaining) {
@@ -283,6 +295,7 @@ final class ConfigSelector<T> {
         if (!revisions.hasNext()) {
             isSearching = false;
             hasSearched = true;
+            firstDecision.complete(false);
             return;
         }
         Earlier next = revisions.next();

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +115,17 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
         return watcher;
     }
 
+    /** Waits until the backend's first state is adopted, refused or missing, at most for the operation timeout. */
+    public void awaitFirstAnswer() throws InterruptedException {
+        try {
+            context().await(context().operationTimeout(), selector.firstDecision()::copy, CancellationException::new);
+        } catch (CancellationException waitIsOver) {
+            // A client that was opened lazily must be able to start during an outage.
+            log.warn("Configuration '{}' starts without a value from the backend: {}", name(), whyNoState());
+        }
+        ensureOpen();
+    }
+
     @Override
     public ConfigSnapshot<T> current() {
         ConfigSnapshot<T> snapshot = latestOrNull();
@@ -174,6 +186,7 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
         callbacks().execute(this::reportRefusal);
         sessionState.close();
         cutOff.cancel();
+        selector.firstDecision().complete(false);
         return super.onClose();
     }
 

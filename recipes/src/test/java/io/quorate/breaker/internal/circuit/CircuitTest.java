@@ -92,12 +92,12 @@ final class CircuitTest {
                 .consecutiveFailureThreshold(random.nextInt(5))
                 .waitIntervalFunctionInOpenState(attempt -> Duration.ofSeconds((long) wait * attempt))
                 .permittedNumberOfCallsInHalfOpenState(random.nextInt(1, 6))
-                .probeTimeout(Duration.ofSeconds(random.nextInt(1, 4)))
+                .trialTimeout(Duration.ofSeconds(random.nextInt(1, 4)))
                 .build();
     }
 
     @Test
-    void serviceThatIsSlowerThanTheProbeTimeoutClosesIt() {
+    void serviceThatIsSlowerThanTheTrialTimeoutClosesIt() {
         Circuit circuit = circuit(SENSITIVE);
         circuit.transitionTo(State.HALF_OPEN);
         Circuit.Call trial = requireNonNull(circuit.tryAcquire());

@@ -107,7 +107,7 @@ final class NaiveCircuit {
     }
 
     private void decideTrial() {
-        int overdue = now - lastStart >= options.probeTimeout().toSeconds() ? running.size() : 0;
+        int overdue = now - lastStart >= options.trialTimeout().toSeconds() ? running.size() : 0;
         int calls = outcomes.size() + overdue;
         boolean beganWell = !outcomes.isEmpty()
                 && !outcomes.get(0).isBad()

@@ -61,7 +61,7 @@ final class ConfigValuesTest {
     @Test
     void eachOptionOfAnUpdateSurvivesLaterCalls() {
         ConfigUpdate first = ConfigUpdate.rollbackTo(3)
-                .on(7)
+                .ifRevision(7)
                 .by("ana")
                 .because("spring")
                 .force()

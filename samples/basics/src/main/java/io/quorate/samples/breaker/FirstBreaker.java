@@ -6,7 +6,7 @@ import io.quorate.Quorate;
 public final class FirstBreaker {
     public static void main(String[] args) throws Exception {
         try (Quorate quorate = Quorate.open(args.length == 0 ? "embedded:" : args[0])) {
-            System.out.println("bank: " + quorate.circuitBreaker("bank").execute(() -> "paid"));
+            System.out.println("bank: " + quorate.circuitBreaker("bank").call(() -> "paid"));
         }
     }
 }

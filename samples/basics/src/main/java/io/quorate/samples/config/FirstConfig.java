@@ -19,7 +19,7 @@ public final class FirstConfig {
             publisher.publish(ConfigUpdate.create().set("maxSize", "8").set("timeout", "30s"));
 
             try (ConfigWatcher<Pool> pool = quorate.watchConfig("pool", Pool.class)) {
-                System.out.println(pool.await(limit).value());
+                System.out.println(pool.current().value());
 
                 publisher.publish(ConfigUpdate.create().set("maxSize", "16"));
                 pool.await(snapshot -> snapshot.value().maxSize() == 16, limit);

@@ -2,6 +2,7 @@ package io.quorate.testing.junit;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Incubating;
 import io.quorate.Quorate;
 import io.quorate.embedded.internal.member.HeapBudget;
 import io.quorate.embedded.internal.session.ClientSession;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A fault lets virtual time pass until the clients see the consequences that its method names.
  */
+@Incubating
 public final class VirtualClient {
 
     /**

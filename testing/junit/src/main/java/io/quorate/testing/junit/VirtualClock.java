@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * until that thread ends or waits in virtual time. If this takes ten seconds of real time, the test's call throws an
  * {@link AssertionError}. Other threads may only use {@link #elapsed()} and {@link #instant()}.
  */
+@Incubating
 public final class VirtualClock implements InstantSource {
 
     private static final Instant BEGINNING = Instant.parse("2030-01-01T00:00:00Z");

@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The code under test must run in callbacks of the client, in tasks of its recipes, in actions of the
  * {@link VirtualClock}, or in the test. A blocking call from another thread fails.
  */
+@Incubating
 public final class VirtualEnsemble implements AutoCloseable {
 
     static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(5);

@@ -235,7 +235,7 @@ class LifecyclesTest {
             config.await(LIMIT);
 
             CircuitBreaker breaker = client.circuitBreaker(NAME);
-            assertThat(breaker.execute(() -> "closed")).isEqualTo("closed");
+            assertThat(breaker.call(() -> "closed")).isEqualTo("closed");
             breaker.transitionTo(CircuitBreaker.State.OPEN);
             // The only part of a breaker that a test can leak.
             Watcher<?> breakers = client.admin().watchCircuitBreakers();

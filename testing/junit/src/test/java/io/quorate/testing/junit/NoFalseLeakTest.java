@@ -72,7 +72,7 @@ class NoFalseLeakTest {
                     contend(ana.semaphore(NAME, 1), ben.semaphore(NAME, 1));
                 }),
                 new Row(CircuitBreaker.class, (ana, ben) -> {
-                    ben.circuitBreaker(NAME).execute(() -> "one call");
+                    ben.circuitBreaker(NAME).call(() -> "one call");
                     ana.circuitBreaker(NAME).transitionTo(CircuitBreaker.State.OPEN);
                     await().until(
                                     () -> ana

@@ -30,7 +30,7 @@ public abstract class BreakerCallContract extends OneBreakerWorld {
         trip(breaker);
         AtomicInteger made = new AtomicInteger();
 
-        assertThatThrownBy(() -> breaker.execute(made::incrementAndGet))
+        assertThatThrownBy(() -> breaker.call(made::incrementAndGet))
                 .isInstanceOfSatisfying(CircuitBreakerOpenException.class, rejection -> {
                     assertThat(rejection.state()).isEqualTo(CircuitBreaker.State.OPEN);
                     assertThat(rejection.retryAfter())
@@ -40,7 +40,7 @@ public abstract class BreakerCallContract extends OneBreakerWorld {
         assertThat(made).hasValue(0);
         assertThat(breaker.view().rejected()).isEqualTo(1);
         assertThat(breaker.tryAcquirePermission()).isEmpty();
-        assertThat(breaker.executeAsync(() -> CompletableFuture.completedFuture(made.incrementAndGet())))
+        assertThat(breaker.callAsync(() -> CompletableFuture.completedFuture(made.incrementAndGet())))
                 .isCompletedExceptionally();
         assertThat(made).hasValue(0);
     }
@@ -66,12 +66,12 @@ public abstract class BreakerCallContract extends OneBreakerWorld {
         IOException failure = new IOException("down");
         IllegalStateException unchecked = new IllegalStateException("down");
 
-        assertThat(breaker.<Integer, RuntimeException>execute(() -> 1)).isEqualTo(1);
+        assertThat(breaker.<Integer, RuntimeException>call(() -> 1)).isEqualTo(1);
         breaker.run(() -> {});
-        assertThat(await(breaker.executeAsync(() -> CompletableFuture.completedFuture(4))))
+        assertThat(await(breaker.callAsync(() -> CompletableFuture.completedFuture(4))))
                 .isEqualTo(4);
         breaker.acquirePermission().onSuccess();
-        assertThatThrownBy(() -> breaker.execute(() -> {
+        assertThatThrownBy(() -> breaker.call(() -> {
                     throw failure;
                 }))
                 .isSameAs(failure);
@@ -79,9 +79,9 @@ public abstract class BreakerCallContract extends OneBreakerWorld {
                     throw failure;
                 }))
                 .isSameAs(failure);
-        assertThat(breaker.executeAsync(() -> CompletableFuture.failedFuture(failure)))
+        assertThat(breaker.callAsync(() -> CompletableFuture.failedFuture(failure)))
                 .isCompletedExceptionally();
-        assertThat(breaker.executeAsync(() -> {
+        assertThat(breaker.callAsync(() -> {
                     throw unchecked;
                 }))
                 .isCompletedExceptionally();
@@ -106,8 +106,8 @@ public abstract class BreakerCallContract extends OneBreakerWorld {
         call(breaker, new IOException("counts as a failure"));
         call(breaker, new IllegalArgumentException("counts as a success"));
         call(breaker, new IllegalStateException("counts as nothing"));
-        assertThat(breaker.<String, RuntimeException>execute(() -> "503")).isEqualTo("503");
-        assertThat(breaker.<String, RuntimeException>execute(() -> "200")).isEqualTo("200");
+        assertThat(breaker.<String, RuntimeException>call(() -> "503")).isEqualTo("503");
+        assertThat(breaker.<String, RuntimeException>call(() -> "200")).isEqualTo("200");
 
         assertThat(breaker.view().window()).isEqualTo(new CircuitBreaker.CallCounts(4, 2, 0));
     }

@@ -64,7 +64,7 @@ public abstract class CircuitBreakerContract extends OneBreakerWorld {
     void trialOfAnotherInstanceThatHangsBlocksNothing() {
         CircuitBreaker a = breaker(open("a"), QUICK);
         CircuitBreaker b = breaker(
-                open("b"), QUICK.toBuilder().probeTimeout(Duration.ofHours(1)).build());
+                open("b"), QUICK.toBuilder().trialTimeout(Duration.ofHours(1)).build());
         shareAnOutage(a, b);
         trialOf(b);
 
@@ -77,7 +77,7 @@ public abstract class CircuitBreakerContract extends OneBreakerWorld {
     void probeThatDoesNotComeBackCountsAsFailed() {
         CircuitBreaker breaker = breaker(
                 open("a"),
-                QUICK.toBuilder().probeTimeout(Duration.ofMillis(300)).build());
+                QUICK.toBuilder().trialTimeout(Duration.ofMillis(300)).build());
         trip(breaker);
         trialOf(breaker);
         CircuitBreakerOptions quick = breaker.options();
@@ -167,7 +167,7 @@ public abstract class CircuitBreakerContract extends OneBreakerWorld {
         await(a.overrideAsync(MAINTENANCE));
         eventually(() -> isOpen(a) && isOpen(b), "both are forced open");
         b.transitionTo(State.CLOSED);
-        assertThatThrownBy(() -> b.execute(() -> 1))
+        assertThatThrownBy(() -> b.call(() -> 1))
                 .isInstanceOf(CircuitBreakerOpenException.class)
                 .hasMessageContaining("maintenance");
         assertThat(CircuitBreaker.of(open("late"), NAME, LASTING).tryAcquirePermission())

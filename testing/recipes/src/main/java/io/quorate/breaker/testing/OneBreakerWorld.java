@@ -21,7 +21,7 @@ abstract class OneBreakerWorld extends RecipeContract {
 
     /** Makes a trial soon, because tests may run in real time. */
     static final CircuitBreakerOptions QUICK = CircuitBreakerOptions.builder()
-            .probeTimeout(Duration.ofMinutes(1))
+            .trialTimeout(Duration.ofMinutes(1))
             .waitDurationInOpenState(Duration.ofMillis(300))
             .build();
 
@@ -56,7 +56,7 @@ abstract class OneBreakerWorld extends RecipeContract {
 
     /** Makes a call that fails, if the breaker lets it pass. */
     static void call(CircuitBreaker breaker, Exception failure) {
-        assertThatThrownBy(() -> breaker.execute(() -> {
+        assertThatThrownBy(() -> breaker.call(() -> {
                     throw failure;
                 }))
                 .satisfiesAnyOf(

@@ -93,7 +93,8 @@ public abstract class ConfigContract extends ConfigFaultContract {
     void configurationOfDefaultsNeedsNoPublish() {
         record Defaults(@DefaultValue("8") int threads, List<String> hosts) {}
 
-        ConfigSnapshot<Defaults> snapshot = first(open("a").watchConfig(NAME, Defaults.class));
+        ConfigSnapshot<Defaults> snapshot =
+                first(ConfigWatcher.builder(NAME, Defaults.class).start(open("a")));
 
         assertThat(snapshot.value()).isEqualTo(new Defaults(8, List.of()));
         assertThat(snapshot.revision()).isZero();
@@ -267,8 +268,8 @@ public abstract class ConfigContract extends ConfigFaultContract {
         ConfigPublisher publisher = a.configPublisher(NAME);
         eventually(() -> status(publisher).instances().size() == 1, "its status is published");
 
-        assertThatThrownBy(() -> await(publisher.deleteAsync(false))).hasMessageContaining("is in use by [a]");
-        await(publisher.deleteAsync(true));
+        assertThatThrownBy(() -> await(publisher.deleteAsync())).hasMessageContaining("is in use by [a]");
+        await(publisher.forceDeleteAsync());
 
         eventually(() -> watcher.rejection().isPresent(), "it is refused");
         assertThat(watcher.current()).isEqualTo(good);
@@ -299,7 +300,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
                 () -> watcher.current().value().equals(new Limits(1, 7, Duration.ofSeconds(30))),
                 "a change by hand arrives");
 
-        publish(a, ConfigUpdate.create().set("min", "2").on(0));
+        publish(a, ConfigUpdate.create().set("min", "2").ifRevision(0));
         eventually(() -> watcher.current().revision() == 1, "the publish arrives");
         assertThat(watcher.current().value()).isEqualTo(new Limits(2, 7, Duration.ofSeconds(30)));
 
@@ -316,7 +317,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
         assertThat(watcher.current().revision()).isEqualTo(first.revision());
 
         String large = "{\"text\": \"" + "x".repeat(300 * 1024) + "\"}";
-        await(publisher.publishAsync(ConfigUpdate.document(large).on(first.revision())));
+        await(publisher.publishAsync(ConfigUpdate.document(large).ifRevision(first.revision())));
         eventually(() -> watcher.current().value().equals(large), "a large document arrives");
         await(publisher.publishAsync(ConfigUpdate.rollbackTo(first.revision()).by("ana")));
         eventually(() -> watcher.current().value().equals("{\"max\": 1}"), "the first document is back");

@@ -32,17 +32,18 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
     void publishOnAnOlderRevisionIsRefusedAndChangesNothing() {
         Quorate a = open("a");
         ConfigPublisher publisher = a.configPublisher(NAME);
-        long first = await(publisher.publishAsync(limits(1, 5).on(0))).revision();
-        long second = await(publisher.publishAsync(limits(1, 6).on(first))).revision();
+        long first = await(publisher.publishAsync(limits(1, 5).ifRevision(0))).revision();
+        long second =
+                await(publisher.publishAsync(limits(1, 6).ifRevision(first))).revision();
 
-        assertThatThrownBy(() -> await(publisher.publishAsync(limits(1, 7).on(first))))
+        assertThatThrownBy(() -> await(publisher.publishAsync(limits(1, 7).ifRevision(first))))
                 .isInstanceOfSatisfying(CommitFailedException.class, conflict -> {
                     assertThat(conflict.reason()).isEqualTo(CommitFailedException.Reason.UNEXPECTED_REVISION);
                     assertThat(conflict.key()).isEqualTo(ROOT);
                 })
                 .hasMessageContaining("at revision " + first);
-        assertThat(await(publisher.currentAsync()).revision()).isEqualTo(second);
-        assertThat(await(publisher.currentAsync()).entries().text("max")).contains("6");
+        assertThat(await(publisher.readAsync()).revision()).isEqualTo(second);
+        assertThat(await(publisher.readAsync()).entries().text("max")).contains("6");
     }
 
     @Test
@@ -51,7 +52,7 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
         for (int i = 0; i < 6; i++) {
             attempts.add(open("publisher-" + i)
                     .configPublisher(NAME)
-                    .publishAsync(limits(i, 10).on(0)));
+                    .publishAsync(limits(i, 10).ifRevision(0)));
         }
 
         long won = attempts.stream().filter(this::succeeds).count();
@@ -70,7 +71,7 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
         attempts.forEach(this::await);
 
         ConfigPublisher publisher = open("reader").configPublisher(NAME);
-        assertThat(await(publisher.currentAsync()).entries().size()).isEqualTo(6);
+        assertThat(await(publisher.readAsync()).entries().size()).isEqualTo(6);
         assertThat(await(publisher.historyAsync()))
                 .extracting(ConfigPublisher.Revision::revision)
                 .containsExactly(6L, 5L, 4L, 3L, 2L, 1L);
@@ -99,7 +100,7 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
         Quorate a = open("a");
         ConfigPublisher publisher = a.configPublisher(NAME);
         long good = await(publisher.publishAsync(limits(1, 5))).revision();
-        ConfigEntries content = await(publisher.currentAsync()).entries();
+        ConfigEntries content = await(publisher.readAsync()).entries();
         await(publisher.publishAsync(
                 ConfigUpdate.create().set("max", "50").set("extra/deep", "x").remove("min")));
 
@@ -108,7 +109,7 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
 
         assertThat(back.revision()).isGreaterThan(good);
         assertThat(await(publisher.historyAsync()).get(0).comment()).contains("revision " + good);
-        assertThat(await(publisher.currentAsync()).entries()).isEqualTo(content);
+        assertThat(await(publisher.readAsync()).entries()).isEqualTo(content);
         assertThatThrownBy(() -> await(
                         publisher.publishAsync(ConfigUpdate.rollbackTo(good + 5).by("ana"))))
                 .isInstanceOf(InvalidConfigException.class)
@@ -145,7 +146,7 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
         assertThat(publish(a, ConfigUpdate.replaceAll(entries)).isChange()).isTrue();
         assertThat(publish(a, ConfigUpdate.replaceAll(entries)))
                 .isEqualTo(new ConfigPublisher.Publication(2, false, Optional.empty(), Optional.empty()));
-        assertThat(await(a.configPublisher(NAME).currentAsync())).isEqualTo(new ConfigPublisher.Content(2, entries));
+        assertThat(await(a.configPublisher(NAME).readAsync())).isEqualTo(new ConfigPublisher.Content(2, entries));
     }
 
     @Test
@@ -176,11 +177,11 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
         publish(a, limits(1, 5));
         publish(a, limits(1, 6));
 
-        assertThat(await(publisher.deleteAsync(false))).isTrue();
+        assertThat(await(publisher.deleteAsync())).isTrue();
 
         assertThat(await(session(a).snapshot(ROOT)).entries()).isEmpty();
         assertThat(await(session(a).snapshot(REVISIONS)).entries()).isEmpty();
-        assertThat(await(publisher.deleteAsync(false))).isFalse();
+        assertThat(await(publisher.deleteAsync())).isFalse();
     }
 
     @Test
@@ -194,7 +195,7 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
         ConfigPublisher.Publication published = publish(a, limits(1, 6));
 
         assertThat(await(publisher.historyAsync())).hasSize(2);
-        assertThat(await(publisher.currentAsync()).revision()).isEqualTo(published.revision());
+        assertThat(await(publisher.readAsync()).revision()).isEqualTo(published.revision());
     }
 
     @Test
@@ -232,7 +233,7 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
                     .isInstanceOf(InvalidKeyException.class);
         }
 
-        assertThat(await(publisher.currentAsync()).revision()).isZero();
+        assertThat(await(publisher.readAsync()).revision()).isZero();
     }
 
     private boolean succeeds(CompletableFuture<?> future) {

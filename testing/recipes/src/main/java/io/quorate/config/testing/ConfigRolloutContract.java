@@ -45,8 +45,7 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
                 .containsExactly(
                         "a, b: mxa: unknown key; there are min, max, timeout",
                         "c: mxa: unknown key; there are min, max, burst, pin");
-        assertThat(await(operator.configPublisher(NAME).currentAsync()).revision())
-                .isEqualTo(good);
+        assertThat(await(operator.configPublisher(NAME).readAsync()).revision()).isEqualTo(good);
         eventually(
                 () -> children(operator, "/config") == 1 && children(operator, "/config-status") == 3,
                 "the candidate is gone");

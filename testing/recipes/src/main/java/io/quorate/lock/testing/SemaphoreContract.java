@@ -238,7 +238,7 @@ public abstract class SemaphoreContract extends RecipeContract {
         // The client does not know the override at the first attempt, and knows it at the second.
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThatThrownBy(() ->
-                            await(semaphore(a, 2).runAsync(Duration.ofMillis(50), CompletableFuture::completedFuture)))
+                            await(semaphore(a, 2).callAsync(Duration.ofMillis(50), CompletableFuture::completedFuture)))
                     .isInstanceOf(TimeoutExceededException.class)
                     .hasMessageContaining("override");
             awaitContenders(a, 0);

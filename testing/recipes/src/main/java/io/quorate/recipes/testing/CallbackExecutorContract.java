@@ -277,7 +277,7 @@ public abstract class CallbackExecutorContract extends RecipeContract {
     void configurationFollowsEachPublish() {
         Quorate a = openErratic("a");
         ConfigPublisher publisher = open("b").configPublisher(NAME);
-        ConfigWatcher<Limit> watcher = a.watchConfig(NAME, Limit.class);
+        ConfigWatcher<Limit> watcher = ConfigWatcher.builder(NAME, Limit.class).start(a);
         List<Integer> reported = new CopyOnWriteArrayList<>();
         watcher.onChange(change -> reported.add(change.after().value().max()));
         for (int round = 1; round <= ROUNDS; round++) {

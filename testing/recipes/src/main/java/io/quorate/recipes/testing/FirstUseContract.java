@@ -123,7 +123,7 @@ public abstract class FirstUseContract extends RecipeContract {
             assertThat(publications)
                     .extracting(ConfigPublisher.Publication::revision)
                     .doesNotHaveDuplicates();
-            assertThat(await(all.get(0).configPublisher(name).currentAsync())
+            assertThat(await(all.get(0).configPublisher(name).readAsync())
                             .entries()
                             .keys())
                     .containsExactly("key-0", "key-1", "key-2", "key-3");

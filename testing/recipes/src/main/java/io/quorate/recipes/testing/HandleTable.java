@@ -217,7 +217,7 @@ final class HandleTable {
     private static List<Handle<?>> settings() {
         Function<Setup, ConfigWatcher<?>> config = setup -> {
             publish(setup, "1");
-            return setup.client().watchConfig(NAME, Limits.class);
+            return ConfigWatcher.builder(NAME, Limits.class).start(setup.client());
         };
         CircuitBreaker.ManualOverride forcedOpen = CircuitBreaker.ManualOverride.forcedOpen("a test", LONG);
         return List.of(
@@ -235,9 +235,9 @@ final class HandleTable {
                                 "transitionTo",
                                 "state",
                                 "view",
-                                "execute",
+                                "call",
                                 "run",
-                                "executeAsync",
+                                "callAsync",
                                 "tryAcquirePermission",
                                 "acquirePermission")
                         .onEvent(
@@ -286,7 +286,7 @@ final class HandleTable {
                     own.acquire(BRIEFLY);
                 })
                 .timesOut((own, setup) -> own.run(BRIEFLY, lease -> {}))
-                .timesOut((own, setup) -> setup.await(own.runAsync(BRIEFLY, CompletableFuture::completedFuture)));
+                .timesOut((own, setup) -> setup.await(own.callAsync(BRIEFLY, CompletableFuture::completedFuture)));
     }
 
     private static <T extends Lease> Handle<T> lease(Class<T> type, Function<Setup, T> create) {

@@ -268,10 +268,10 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
     }
 
     private static CompletableFuture<?> readConfig(Quorate client, String name) {
-        ConfigWatcher<Pool> watcher = client.watchConfig(name, Pool.class);
+        ConfigWatcher<Pool> watcher = ConfigWatcher.builder(name, Pool.class).start(client);
         // The status entry is written by the time that a later request is answered.
         return watcher.awaitAsync(any -> true)
-                .thenCompose(first -> client.configPublisher(name).currentAsync())
+                .thenCompose(first -> client.configPublisher(name).readAsync())
                 .whenComplete((content, failure) -> watcher.close());
     }
 

@@ -281,8 +281,8 @@ public abstract class HoldEndContract extends RecipeContract {
             LeaderElection.Builder election = LeaderElection.builder(name).closeTimeout(closeTimeout);
             switch (way) {
                 case RUN -> run(client.lock(name));
-                case RUN_ASYNC -> client.lock(name).runAsync(held -> workAsync(held, () -> !held.isHeld()));
-                case COROUTINE -> client.lock(name).runAsync(this::workUntilCancelled);
+                case RUN_ASYNC -> client.lock(name).callAsync(held -> workAsync(held, () -> !held.isHeld()));
+                case COROUTINE -> client.lock(name).callAsync(this::workUntilCancelled);
                 case ACQUIRE -> acquire(client.lock(name));
                 case JAVA_LOCK ->
                     threads.submit(() -> workUnder(client.lock(name).asJavaLock()));

@@ -144,7 +144,7 @@ public abstract class ShortageContract extends RecipeContract {
         Application(Quorate client, String name) {
             this.client = client;
             this.name = name;
-            this.pool = client.watchConfig(name, Pool.class);
+            this.pool = ConfigWatcher.builder(name, Pool.class).start(client);
             this.breaker = client.circuitBreaker(name);
             client.startElection(name, leadership -> {
                 term.set(leadership.token());

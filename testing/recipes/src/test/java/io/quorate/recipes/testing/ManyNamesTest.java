@@ -90,13 +90,13 @@ final class ManyNamesTest extends ModelClients {
         return Stream.of(
                 use(
                         "healthy-breaker",
-                        (client, name) -> client.circuitBreaker(name).executeAsync(() -> completedFuture(1))),
+                        (client, name) -> client.circuitBreaker(name).callAsync(() -> completedFuture(1))),
                 use("open-breaker", ManyNamesTest::failCalls),
                 use(
                         "deleted-config",
                         (client, name) -> RecipeUse.publish(client, name)
                                 .thenCompose(
-                                        done -> client.configPublisher(name).deleteAsync(false))),
+                                        done -> client.configPublisher(name).deleteAsync())),
                 use(
                         "reset-latch",
                         (client, name) -> latch(client, name)
@@ -150,7 +150,7 @@ final class ManyNamesTest extends ModelClients {
 
     private static CompletableFuture<?> failCalls(Quorate client, String name) {
         return CompletableFuture.allOf(Stream.generate(() -> client.circuitBreaker(name)
-                        .executeAsync(() -> CompletableFuture.failedFuture(refusal()))
+                        .callAsync(() -> CompletableFuture.failedFuture(refusal()))
                         .exceptionally(expected -> name))
                 .limit(25)
                 .toArray(CompletableFuture<?>[]::new));
@@ -302,7 +302,7 @@ final class ManyNamesTest extends ModelClients {
             case "counter" -> admin.deleteAsync(Admin.Kind.ATOMIC_LONG, name);
             case "value" -> admin.deleteAsync(Admin.Kind.ATOMIC_VALUE, name);
             case "ids" -> admin.deleteAsync(Admin.Kind.ID_GENERATOR, name);
-            case "config", "publish", "rollout" -> client.configPublisher(name).deleteAsync(false);
+            case "config", "publish", "rollout" -> client.configPublisher(name).deleteAsync();
             case "countdown" -> latch(client, name).resetAsync();
             case "put" -> TaskQueue.builder(name).build(client).takeAsync().thenCompose(task -> task.doneAsync());
             default -> throw new AssertionError("no call deletes the data of " + use.label());

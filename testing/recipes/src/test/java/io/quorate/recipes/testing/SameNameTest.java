@@ -13,6 +13,7 @@ import io.quorate.barrier.Arrival;
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.CircuitBreaker;
+import io.quorate.config.ConfigWatcher;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
@@ -190,7 +191,7 @@ final class SameNameTest extends ModelClients {
         Quorate operator = open("operator");
         await(RecipeUse.publish(operator, NAME));
         listsBoth(
-                client -> client.watchConfig(NAME, RecipeUse.Pool.class),
+                client -> ConfigWatcher.builder(NAME, RecipeUse.Pool.class).start(client),
                 () -> await(operator.configPublisher(NAME).statusAsync()).instances());
     }
 
@@ -254,7 +255,7 @@ final class SameNameTest extends ModelClients {
 
     private void call(CircuitBreaker breaker, CompletableFuture<String> outcome) {
         for (int i = 0; i < 25; i++) {
-            await(breaker.executeAsync(() -> outcome).exceptionally(expected -> NAME));
+            await(breaker.callAsync(() -> outcome).exceptionally(expected -> NAME));
         }
     }
 }

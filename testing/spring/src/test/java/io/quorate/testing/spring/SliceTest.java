@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import io.quorate.LockBusyException;
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
 import io.quorate.resilience4j.QuorateResilience4j;
-import io.quorate.spring.LockBusyException;
 import io.quorate.spring.Locked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;

@@ -2,21 +2,24 @@ package io.quorate.api.testing;
 
 import static java.util.stream.Collectors.joining;
 
+import java.lang.reflect.AnnotatedArrayType;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.AnnotatedParameterizedType;
+import java.lang.reflect.AnnotatedType;
+import java.lang.reflect.AnnotatedWildcardType;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
-import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
-import java.lang.reflect.WildcardType;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The declaration of a type or a member as one line of text, and the classes that it names.
@@ -42,20 +45,20 @@ final class Signature {
         this.text = field.isEnumConstant()
                 ? field.getName()
                 : modifiers(field.getModifiers() & (Modifier.PROTECTED | Modifier.STATIC | Modifier.FINAL))
-                        + name(field.getGenericType()) + " " + field.getName();
+                        + name(field.getAnnotatedType()) + " " + field.getName();
     }
 
     Signature(Executable executable) {
         this.element = executable;
         String variables = variables(executable.getTypeParameters());
-        String parameters = names("", ", ", executable.getGenericParameterTypes());
+        String parameters = names("", ", ", executable.getAnnotatedParameterTypes());
         this.text = modifiers(executable)
                 + (variables.isEmpty() ? "" : variables + " ")
                 + (executable instanceof Method method
-                        ? name(method.getGenericReturnType()) + " " + method.getName()
+                        ? name(method.getAnnotatedReturnType()) + " " + method.getName()
                         : executable.getDeclaringClass().getSimpleName())
                 + "(" + (executable.isVarArgs() ? parameters.replaceFirst("\\[]$", "...") : parameters) + ")"
-                + names(" throws ", ", ", executable.getGenericExceptionTypes())
+                + names(" throws ", ", ", executable.getAnnotatedExceptionTypes())
                 + defaultValue(executable);
     }
 
@@ -86,12 +89,12 @@ final class Signature {
     }
 
     private String supertypes(Class<?> type) {
-        Type[] superclass = Stream.ofNullable(type.isEnum() ? null : type.getGenericSuperclass())
-                .filter(each -> !IMPLIED_SUPERTYPES.contains(each))
-                .toArray(Type[]::new);
-        Type[] interfaces = Arrays.stream(type.getGenericInterfaces())
-                .filter(each -> !IMPLIED_SUPERTYPES.contains(each))
-                .toArray(Type[]::new);
+        AnnotatedType[] superclass = Stream.ofNullable(type.isEnum() ? null : type.getAnnotatedSuperclass())
+                .filter(each -> !IMPLIED_SUPERTYPES.contains(each.getType()))
+                .toArray(AnnotatedType[]::new);
+        AnnotatedType[] interfaces = Arrays.stream(type.getAnnotatedInterfaces())
+                .filter(each -> !IMPLIED_SUPERTYPES.contains(each.getType()))
+                .toArray(AnnotatedType[]::new);
         return names(" extends ", ", ", superclass)
                 + names(type.isInterface() ? " extends " : " implements ", ", ", interfaces);
     }
@@ -123,34 +126,47 @@ final class Signature {
         return variables.length == 0
                 ? ""
                 : Arrays.stream(variables)
-                        .map(variable -> variable.getName() + upperBounds(variable.getBounds()))
+                        .map(variable -> variable.getName() + upperBounds(variable.getAnnotatedBounds()))
                         .collect(joining(", ", "<", ">"));
     }
 
-    private String upperBounds(Type[] bounds) {
-        return List.of(bounds).equals(List.of(Object.class)) ? "" : names(" extends ", " & ", bounds);
+    private String upperBounds(AnnotatedType[] bounds) {
+        boolean isImplied = bounds.length == 1 && bounds[0].getType().equals(Object.class) && !isNullable(bounds[0]);
+        return isImplied ? "" : names(" extends ", " & ", bounds);
     }
 
-    private String names(String prefix, String separator, Type[] types) {
+    private String names(String prefix, String separator, AnnotatedType[] types) {
         return types.length == 0 ? "" : Arrays.stream(types).map(this::name).collect(joining(separator, prefix, ""));
     }
 
-    /** Returns a type without its packages, and records the classes in it. */
-    private String name(Type type) {
+    private static boolean isNullable(AnnotatedType type) {
+        return type.isAnnotationPresent(Nullable.class);
+    }
+
+    /** Returns a type with its nullness and without its packages, and records the classes in it. */
+    private String name(AnnotatedType type) {
+        if (type instanceof AnnotatedArrayType array) {
+            return name(array.getAnnotatedGenericComponentType()) + (isNullable(type) ? " @Nullable []" : "[]");
+        }
+        if (type instanceof AnnotatedWildcardType wildcard) {
+            AnnotatedType[] lower = wildcard.getAnnotatedLowerBounds();
+            return "?"
+                    + (lower.length == 0
+                            ? upperBounds(wildcard.getAnnotatedUpperBounds())
+                            : names(" super ", " & ", lower));
+        }
+        String name = (isNullable(type) ? "@Nullable " : "") + rawName(type.getType());
+        return type instanceof AnnotatedParameterizedType generic
+                ? name + names("<", ", ", generic.getAnnotatedActualTypeArguments()) + ">"
+                : name;
+    }
+
+    private String rawName(Type type) {
         if (type instanceof ParameterizedType generic) {
-            return name(generic.getRawType()) + names("<", ", ", generic.getActualTypeArguments()) + ">";
-        }
-        if (type instanceof WildcardType wildcard) {
-            return "?" + upperBounds(wildcard.getUpperBounds()) + names(" super ", " & ", wildcard.getLowerBounds());
-        }
-        if (type instanceof GenericArrayType array) {
-            return name(array.getGenericComponentType()) + "[]";
+            return rawName(generic.getRawType());
         }
         if (!(type instanceof Class<?> plain) || plain.isPrimitive()) {
             return type.getTypeName();
-        }
-        if (plain.isArray()) {
-            return name(plain.getComponentType()) + "[]";
         }
         classes.add(plain);
         return plain.getName().substring(plain.getPackageName().length() + 1).replace('$', '.');

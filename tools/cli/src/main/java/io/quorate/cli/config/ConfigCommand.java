@@ -126,7 +126,7 @@ public final class ConfigCommand extends Subcommand.Group {
 
     /** Returns the current revision, and throws if the configuration was never published. */
     private static Content published(Quorate quorate, ConfigPublisher publisher) throws InterruptedException {
-        Content content = publisher.current();
+        Content content = publisher.read();
         if (content.revision() == 0 && content.entries().isEmpty()) {
             throw new IllegalArgumentException("'" + publisher.name() + "' was never published; see quorate config list"
                     + Names.hint(publisher.name(), Names.ofConfigs(quorate)));
@@ -346,16 +346,16 @@ public final class ConfigCommand extends Subcommand.Group {
         } catch (IllegalArgumentException | InvalidConfigException e) {
             if (isForced) {
                 parent.notices().say("no copy is saved: " + e.getMessage());
-                return publisher.delete(true);
+                return publisher.forceDelete();
             }
             throw new IllegalArgumentException("no copy can be saved; take a backup, and add --force", e);
         }
         if (content == null) {
-            return publisher.delete(isForced);
+            return isForced ? publisher.forceDelete() : publisher.delete();
         }
         Path file = copy.write(content);
         parent.notices().say("saved the current revision in " + file);
-        boolean existed = publisher.delete(isForced);
+        boolean existed = isForced ? publisher.forceDelete() : publisher.delete();
         parent.notices()
                 .changed(
                         "the copy lacks the history",
@@ -424,7 +424,7 @@ public final class ConfigCommand extends Subcommand.Group {
         try (Quorate quorate = parent.open()) {
             ConfigPublisher publisher = quorate.configPublisher(name);
             ConfigPublisher.Difference difference =
-                    publisher.diff(from, to == null ? publisher.current().revision() : to);
+                    publisher.diff(from, to == null ? publisher.read().revision() : to);
             List<Map<String, Object>> rows = new ConfigChanges(difference).rows();
             parent.output().rows(rows);
             return rows.isEmpty() ? 0 : 1;

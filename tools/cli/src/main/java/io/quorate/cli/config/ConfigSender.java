@@ -120,7 +120,7 @@ final class ConfigSender {
      */
     static Content current(ConfigPublisher publisher) throws InterruptedException {
         try {
-            return publisher.current();
+            return publisher.read();
         } catch (InvalidConfigException e) {
             return new Content(publisher.status().revision(), ConfigEntries.EMPTY);
         }

@@ -80,7 +80,7 @@ final class PublishOptions {
         }
         ConfigUpdate update = change.by(operator.name());
         update = isForced ? update.force() : update.checkWithin(timeout);
-        update = expected == null ? update : update.on(expected);
+        update = expected == null ? update : update.ifRevision(expected);
         update = operator.reason().isEmpty() ? update : update.because(operator.reason());
         update = history == null ? update : update.keepHistory(history);
         for (String key : laterKeys) {

@@ -1,8 +1,8 @@
 package io.quorate.spring.internal.calls;
 
 import io.quorate.Key;
+import io.quorate.LockBusyException;
 import io.quorate.Quorate;
-import io.quorate.TimeoutExceededException;
 import io.quorate.lease.AsyncRun;
 import io.quorate.lease.Lease;
 import io.quorate.lock.DistributedLock;
@@ -38,7 +38,7 @@ final class AsyncLockCall {
     private final Executor callerContext;
     private final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
 
-    /** Distinguishes a timeout of the wait for the lock from one that the method itself has thrown. */
+    /** Distinguishes the busy lock of this call from a busy lock inside the method. */
     private volatile boolean hasBegun;
 
     AsyncLockCall(Quorate quorate, String name, AsyncCall call, MethodInvocation invocation, Executor callerContext) {
@@ -66,9 +66,8 @@ final class AsyncLockCall {
                 () -> "a blocking @Locked method holds " + lock + ", and would release it before "
                         + call.method().getName() + " has ended; make both methods asynchronous, or both blocking");
         call.refuseTransaction(call.inReactiveTransaction());
-        endingWithCall(lock.runAsync(waitTime, this::proceed)).whenComplete((value, failure) -> {
-            // A timeout has a cause if the backend did not answer.
-            if (!hasBegun && failure instanceof TimeoutExceededException && failure.getCause() == null) {
+        endingWithCall(lock.callAsync(waitTime, this::proceed)).whenComplete((value, failure) -> {
+            if (!hasBegun && failure instanceof LockBusyException) {
                 answer(busy);
             } else {
                 complete(value, failure);

@@ -1,6 +1,7 @@
 package io.quorate.spring.internal.calls;
 
 import io.quorate.Key;
+import io.quorate.LockBusyException;
 import io.quorate.Quorate;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
@@ -8,7 +9,6 @@ import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeRoots;
 import io.quorate.spring.LeaderOnly;
-import io.quorate.spring.LockBusyException;
 import io.quorate.spring.Locked;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;

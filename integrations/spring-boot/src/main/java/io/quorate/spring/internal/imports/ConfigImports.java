@@ -172,7 +172,7 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
         ImportCodec codec = start.codec();
         try {
             return codec.untried(
-                    quorate.configPublisher(codec.location().name()).current().entries());
+                    quorate.configPublisher(codec.location().name()).read().entries());
         } catch (QuorateException e) {
             // The watcher reports it.
             return start.snapshot().map(ConfigSnapshot::value).orElse(Imported.NOTHING);

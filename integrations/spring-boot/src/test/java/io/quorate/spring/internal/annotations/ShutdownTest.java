@@ -191,7 +191,7 @@ final class ShutdownTest {
                 }))
                 .start();
         eventually(() -> witness.running.size() == 3);
-        rival.lock("lock").runAsync(lease -> witness.rivalRuns("lock"));
+        rival.lock("lock").callAsync(lease -> witness.rivalRuns("lock"));
         rival.startElection("leader", term -> witness.rivalRuns("leader"));
         rival.startJob("job", Schedule.every(Duration.ofSeconds(1)), run -> witness.rivalRuns("job"));
 

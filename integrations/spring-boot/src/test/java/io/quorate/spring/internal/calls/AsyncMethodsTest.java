@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.LockBusyException;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.job.JobRun;
@@ -15,7 +16,6 @@ import io.quorate.lock.DistributedLock;
 import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.CurrentLease;
 import io.quorate.spring.LeaderOnly;
-import io.quorate.spring.LockBusyException;
 import io.quorate.spring.Locked;
 import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import io.quorate.support.Full;
@@ -223,7 +223,7 @@ public final class AsyncMethodsTest {
     @Test
     @Gate
     void timeoutsAimedAtTheGrantLeaveNothingHeld() throws InterruptedException {
-        aimAtGrant(work -> Mono.fromFuture(() -> lock.runAsync(lease -> work.toFuture())));
+        aimAtGrant(work -> Mono.fromFuture(() -> lock.callAsync(lease -> work.toFuture())));
         aimAtGrant(work -> orders.mono(null, lease -> work));
     }
 

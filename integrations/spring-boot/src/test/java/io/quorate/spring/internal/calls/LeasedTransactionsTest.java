@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.LockBusyException;
 import io.quorate.OwnershipLostException;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
-import io.quorate.spring.LockBusyException;
 import io.quorate.spring.Locked;
 import io.quorate.spring.internal.annotations.BareApplication;
 import jakarta.persistence.EntityManager;

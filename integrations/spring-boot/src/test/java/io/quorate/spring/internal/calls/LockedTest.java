@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.LockBusyException;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.TimeoutExceededException;
@@ -13,7 +14,6 @@ import io.quorate.lease.TicketLease;
 import io.quorate.lock.DistributedLock;
 import io.quorate.spi.Backend;
 import io.quorate.spring.CurrentLease;
-import io.quorate.spring.LockBusyException;
 import io.quorate.spring.Locked;
 import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
 import io.quorate.support.Gate;

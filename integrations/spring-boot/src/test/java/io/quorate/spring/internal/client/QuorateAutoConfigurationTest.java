@@ -274,7 +274,7 @@ final class QuorateAutoConfigurationTest {
                 .withBean(SimpleMeterRegistry.class)
                 .run(context -> {
                     assertThat(context).hasSingleBean(Backend.class).hasSingleBean(MemberMetrics.class);
-                    assertThat(context.getBean(EnsembleMember.class).leader()).isEqualTo(1);
+                    assertThat(context.getBean(EnsembleMember.class).leader()).hasValue(1);
                     assertThat(context.getBean(Quorate.class).lock("a").tryAcquire())
                             .isPresent();
                 });

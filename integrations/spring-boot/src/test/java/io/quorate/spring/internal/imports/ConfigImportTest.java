@@ -263,7 +263,7 @@ final class ConfigImportTest extends ImportFixture {
     void applicationStartsOnItsFileIfTheDataIsLost(@TempDir Path directory) throws InterruptedException {
         String location = PRICES + "&last-good-file=" + directory.resolve("prices");
         start(location);
-        prices.delete(true);
+        prices.forceDelete();
 
         assertThat(start(location).getBean(Prices.class).discount()).isEqualTo(5);
     }

@@ -72,13 +72,13 @@ final class CancelledCallsTest extends BreakerModel {
     private static Stream<Named<Consumer<CircuitBreaker>>> waysToFail(Exception failure) {
         return Stream.of(
                 way(
-                        "execute: " + failure,
-                        breaker -> assertThat(catchThrowable(() -> breaker.execute(() -> {
+                        "call: " + failure,
+                        breaker -> assertThat(catchThrowable(() -> breaker.call(() -> {
                                     throw failure;
                                 })))
                                 .isSameAs(failure)),
-                way("future of execute: " + failure, breaker -> breaker.execute(() -> failedFuture(failure))),
-                way("executeAsync: " + failure, breaker -> breaker.executeAsync(() -> failedFuture(failure))),
+                way("future of execute: " + failure, breaker -> breaker.call(() -> failedFuture(failure))),
+                way("callAsync: " + failure, breaker -> breaker.callAsync(() -> failedFuture(failure))),
                 way(
                         "onError: " + failure,
                         breaker -> breaker.acquirePermission().onError(failure)));
@@ -90,7 +90,7 @@ final class CancelledCallsTest extends BreakerModel {
 
     private static void endResult(CircuitBreaker breaker, Consumer<CompletableFuture<String>> end) {
         CompletableFuture<String> call = new CompletableFuture<>();
-        end.accept(breaker.executeAsync(() -> call));
+        end.accept(breaker.callAsync(() -> call));
         assertThat(call).isCancelled();
     }
 
@@ -138,7 +138,7 @@ final class CancelledCallsTest extends BreakerModel {
             HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.getLocalPort()))
                     .build();
             CompletableFuture<?> result =
-                    breaker.executeAsync(() -> http.sendAsync(request, HttpResponse.BodyHandlers.discarding()));
+                    breaker.callAsync(() -> http.sendAsync(request, HttpResponse.BodyHandlers.discarding()));
             try (Socket connection = server.accept()) {
                 connection.setSoTimeout(SOCKET_TIMEOUT_MILLIS);
                 BufferedReader lines = new BufferedReader(new InputStreamReader(connection.getInputStream(), US_ASCII));

@@ -21,12 +21,11 @@ final class FirstProgramsTest extends BreakerModel {
                 .build());
         CompletableFuture<String> dead = CompletableFuture.failedFuture(new IOException("refused"));
 
-        Throwable wrapper = catchThrowable(() -> breaker.execute(dead::get));
+        Throwable wrapper = catchThrowable(() -> breaker.call(dead::get));
         assertThat(catchThrowable(() -> breaker.run(dead::join))).hasCauseInstanceOf(IOException.class);
-        breaker.execute(() -> dead.thenApply(String::strip));
-        breaker.executeAsync(
-                () -> CompletableFuture.<String>failedFuture(wrapper).thenApply(String::strip));
-        breaker.executeAsync(() -> CompletableFuture.completedFuture(dead.join()));
+        breaker.call(() -> dead.thenApply(String::strip));
+        breaker.callAsync(() -> CompletableFuture.<String>failedFuture(wrapper).thenApply(String::strip));
+        breaker.callAsync(() -> CompletableFuture.completedFuture(dead.join()));
         breaker.acquirePermission().onError(wrapper);
 
         assertThat(wrapper).as("the caller's exception").isInstanceOf(ExecutionException.class);

@@ -95,6 +95,18 @@ final class ConfigCheckTest extends ConfigModel {
     }
 
     @Test
+    void refusalListsItsReasons() {
+        start("a");
+
+        assertThatThrownBy(() -> publish(max(0)))
+                .isInstanceOfSatisfying(
+                        ConfigRefusedException.class,
+                        refused -> assertThat(refused.reasons())
+                                .hasSize(1)
+                                .isEqualTo(refused.check().reasons()));
+    }
+
+    @Test
     void instanceAnswersOnItsNextSession() {
         start("a");
         model.expire(session(clients().get(1)));
@@ -363,8 +375,7 @@ final class ConfigCheckTest extends ConfigModel {
         ConfigWatcher<Limits> watcher = start("a");
         publish(max(5).asCanaryForPercent(1));
 
-        publish(ConfigUpdate.replaceAll(await(publisher.currentAsync()).entries())
-                .force());
+        publish(ConfigUpdate.replaceAll(await(publisher.readAsync()).entries()).force());
 
         assertThat(watcher.current().value().max()).isEqualTo(4);
     }
@@ -445,7 +456,7 @@ final class ConfigCheckTest extends ConfigModel {
         publish(max(5).asCanaryForPercent(1));
         publish(max(6).asCanaryForPercent(1).force());
 
-        await(publisher.deleteAsync(true));
+        await(publisher.forceDeleteAsync());
         pass(1);
 
         assertThat(watcher.current().value().max()).isEqualTo(4);
@@ -461,7 +472,7 @@ final class ConfigCheckTest extends ConfigModel {
                 new LastGoodConfig(file, NAME, clients().get(0).context().backendAddress());
 
         publish(ConfigUpdate.promote(1));
-        assertThat(kept.read()).contains(await(publisher.currentAsync()));
+        assertThat(kept.read()).contains(await(publisher.readAsync()));
 
         publish(ConfigUpdate.create().remove("max"));
         assertThat(kept.read()).contains(new Content(2, ConfigEntries.EMPTY));

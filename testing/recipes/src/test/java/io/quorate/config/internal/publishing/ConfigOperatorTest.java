@@ -56,9 +56,9 @@ final class ConfigOperatorTest extends ConfigModel {
             for (String second : spellings) {
                 publisher.publish(none.set(first, "1"));
                 publisher.publish(none.set(second, "2"));
-                assertThat(publisher.current().entries()).isEqualTo(ConfigEntries.ofText(Map.of(second, "2")));
+                assertThat(publisher.read().entries()).isEqualTo(ConfigEntries.ofText(Map.of(second, "2")));
                 publisher.publish(none.remove(first));
-                assertThat(publisher.current().entries().keys()).isEmpty();
+                assertThat(publisher.read().entries().keys()).isEmpty();
             }
         }
         long revision = publisher.publish(none.set("pool/maxSize", "1")).revision();
@@ -72,20 +72,20 @@ final class ConfigOperatorTest extends ConfigModel {
                         none.set("a/b", "1").remove("a.b"), "are one key")
                 .forEach((update, reason) ->
                         assertThatThrownBy(() -> publisher.publish(update)).hasMessageContaining(reason));
-        assertThat(publisher.current().revision()).isEqualTo(revision);
+        assertThat(publisher.read().revision()).isEqualTo(revision);
 
         // In a map, these are two keys.
         publisher.publish(
                 none.set("pool.max-size", "2").removeIfPresent("other").force());
         publisher.publish(none.remove("pool/max-size"));
-        assertThat(publisher.current().entries().keys()).containsExactly("pool/maxSize");
+        assertThat(publisher.read().entries().keys()).containsExactly("pool/maxSize");
     }
 
     @Test
     void blockingCallsPublishCompareAndRollBack() throws InterruptedException {
         ConfigPublisher publisher = open("operator").configPublisher(NAME);
         ConfigUpdate update =
-                limits(1, 2).by("a".repeat(128)).because("c".repeat(1024)).on(0);
+                limits(1, 2).by("a".repeat(128)).because("c".repeat(1024)).ifRevision(0);
 
         Publication first = publisher.publish(update);
         Publication second = publisher.publish(
@@ -99,7 +99,7 @@ final class ConfigOperatorTest extends ConfigModel {
                 .extracting(ConfigPublisher.Revision::revision)
                 .containsExactly(3L, 2L, 1L);
         assertThat(publisher.history().get(0).toString()).contains("bo", "Roll back to revision 1");
-        assertThat(publisher.current())
+        assertThat(publisher.read())
                 .isEqualTo(new Content(third.revision(), UpdateParts.of(update).applyTo(ConfigEntries.EMPTY)));
         assertThat(publisher.status()).hasToString("0 of 0 instances accepted revision " + third.revision());
         assertThat(publisher.name()).isEqualTo(NAME);
@@ -250,7 +250,7 @@ final class ConfigOperatorTest extends ConfigModel {
         Quorate operator = open("operator");
         ConfigPublisher publisher = operator.configPublisher(NAME);
         publish(operator, limits(1, 2));
-        new LastGoodConfig(file, NAME, operator.context().backendAddress()).write(await(publisher.currentAsync()));
+        new LastGoodConfig(file, NAME, operator.context().backendAddress()).write(await(publisher.readAsync()));
         ImposedLimit limit = new ImposedLimit(ImposedLimit.Kind.WATCHES);
         Quorate client = open(limit.backend(model), options("a"));
         Subscription reached = limit.reach(model, client, 0);
@@ -282,8 +282,8 @@ final class ConfigOperatorTest extends ConfigModel {
         publisher.withdrawCanary();
         publisher.rollOut(limits(1, 4), Rollout.inStages("1").bake(Duration.ZERO));
         publisher.publish(ConfigUpdate.rollbackTo(1).by("ana"));
-        assertThat(publisher.delete(true)).isTrue();
-        assertThat(publisher.delete(true)).isFalse();
+        assertThat(publisher.forceDelete()).isTrue();
+        assertThat(publisher.forceDelete()).isFalse();
 
         assertThat(await(client.admin().auditLogAsync()))
                 .extracting(record -> record.action() + " " + record.target() + "; was " + record.replaced())
@@ -325,7 +325,7 @@ final class ConfigOperatorTest extends ConfigModel {
         Key root = ConfigKeys.of(tool, NAME).root();
         var all = tool.admin().watchConfigs();
         await(tool.commitAsync(Commit.builder().create(root, Bytes.EMPTY).build()));
-        assertThat(publisher.current().entries().keys()).isEmpty();
+        assertThat(publisher.read().entries().keys()).isEmpty();
 
         await(tool.commitAsync(Commit.builder().update(root, Bytes.utf8("{}")).build()));
         pass(1);
@@ -337,8 +337,8 @@ final class ConfigOperatorTest extends ConfigModel {
         await(tool.commitAsync(Commit.builder()
                 .createOwned(root.child(ConfigTree.CANDIDATE + 1), null)
                 .build()));
-        publisher.delete(false);
-        assertThat(publisher.current().entries().keys()).isEmpty();
+        publisher.delete();
+        assertThat(publisher.read().entries().keys()).isEmpty();
     }
 
     @Test

@@ -155,7 +155,7 @@ final class ConfigRaceTest extends ConfigModel {
         assertThatThrownBy(() -> slow.publish(max(20))).isInstanceOf(TimeoutExceededException.class);
         resume(secondAttempt);
 
-        assertThat(await(operator.currentAsync()).entries().text("max")).contains("30");
+        assertThat(await(operator.readAsync()).entries().text("max")).contains("30");
     }
 
     @Test
@@ -187,7 +187,7 @@ final class ConfigRaceTest extends ConfigModel {
     @Test
     void readStartsAgainIfAPublishRemovesItsRevision() {
         var read = delay("get", REVISIONS + 1);
-        var current = slow.currentAsync();
+        var current = slow.readAsync();
 
         publish(max(20).keepHistory(1));
         resume(read);
@@ -205,7 +205,7 @@ final class ConfigRaceTest extends ConfigModel {
     @Test
     void deletionAlsoRemovesARevisionThatArrivesMeanwhile() {
         var commit = delay("commit", ConfigTree.HEAD);
-        var deletion = slow.deleteAsync(false);
+        var deletion = slow.deleteAsync();
 
         publish(max(20));
         resume(commit);
@@ -218,7 +218,7 @@ final class ConfigRaceTest extends ConfigModel {
     void lateDeletionOfALongHistorySparesALaterPublish() {
         IntStream.range(0, 130).forEach(i -> await(operator.publishAsync(max(i).keepHistory(200))));
         var commit = delay("commit", REVISIONS);
-        assertThatThrownBy(() -> slow.delete(false)).isInstanceOf(OutcomeUnknownException.class);
+        assertThatThrownBy(() -> slow.delete()).isInstanceOf(OutcomeUnknownException.class);
 
         publish(max(20));
         resume(commit);
@@ -234,7 +234,7 @@ final class ConfigRaceTest extends ConfigModel {
 
     @Test
     void noInstanceRunsAPlainTreeThatIsDeletedInPart() throws InterruptedException {
-        operator.delete(false);
+        operator.delete();
         for (int i = 0; i < 300; i++) {
             await(slowClient.commitAsync(Commit.builder()
                     .create(ROOT.child("k" + i), Bytes.utf8("1"))
@@ -245,14 +245,14 @@ final class ConfigRaceTest extends ConfigModel {
         pass(1);
         delay("commit", "/k0").completeExceptionally(new BackendUnavailableException("busy", null));
 
-        assertThatThrownBy(() -> slow.delete(true)).hasMessageContaining("busy");
+        assertThatThrownBy(() -> slow.forceDelete()).hasMessageContaining("busy");
         var starting = builder.start(open("b"));
         pass(1);
 
         assertThat(running.current().value().size()).isEqualTo(300);
         assertThatThrownBy(starting::current).hasMessageContaining("is deleted in part; delete it again");
         assertThatThrownBy(() -> publish(max(20))).hasMessageContaining("is deleted in part");
-        assertThat(operator.delete(true)).isTrue();
+        assertThat(operator.forceDelete()).isTrue();
         pass(1);
         assertThat(running.current().value().size()).isEqualTo(300);
         assertThat(model.service().keys()).noneMatch(key -> key.startsWith(ROOT));
@@ -351,7 +351,7 @@ final class ConfigRaceTest extends ConfigModel {
         Session session = session(slowClient);
 
         model.cut(session);
-        await(operator.deleteAsync(true));
+        await(operator.forceDeleteAsync());
         assertThat(await(operator.publishAsync(max(20).force())).revision()).isEqualTo(1);
         model.restore(session);
         pass(3);

@@ -56,7 +56,7 @@ final class LatePublishTest extends ConfigModel {
     void callThatTimedOutNeverOverwritesALaterPublish(int stalledRequest, boolean isFollowed) {
         ConfigPublisher other = open("b").configPublisher(NAME);
         await(other.publishAsync(max(10)));
-        ConfigWatcher<Limit> watcher = open("instance").watchConfig(NAME, Limit.class);
+        ConfigWatcher<Limit> watcher = ConfigWatcher.builder(NAME, Limit.class).start(open("instance"));
         await(watcher.awaitAsync(any -> true));
         ConfigPublisher stalling = stallingAt(stalledRequest);
 
@@ -85,7 +85,7 @@ final class LatePublishTest extends ConfigModel {
         restoreLink();
         pass(30);
 
-        assertThat(await(other.currentAsync()).revision()).isEqualTo(1);
+        assertThat(await(other.readAsync()).revision()).isEqualTo(1);
     }
 
     private ConfigPublisher stallingAt(int request) {

@@ -227,7 +227,8 @@ final class RolloutTest extends ConfigModel {
     void frozenInstanceWithoutAHealthCheckIsFoundByTheNextStage() {
         Shop frozen = shops.get(0);
         frozen.watcher.close();
-        ConfigWatcher<Limits> unchecked = frozen.client.watchConfig(NAME, Limits.class);
+        ConfigWatcher<Limits> unchecked =
+                ConfigWatcher.builder(NAME, Limits.class).start(frozen.client);
         pass(1);
         CompletableFuture<Publication> rollout = begin();
         assertThat(progress).endsWith("running on shop-0; no health check on shop-0");
@@ -286,7 +287,7 @@ final class RolloutTest extends ConfigModel {
     void deletionOfTheConfigurationWithdrawsIt() {
         CompletableFuture<Publication> rollout = begin();
 
-        await(operator.deleteAsync(true));
+        await(operator.forceDeleteAsync());
 
         assertThatThrownBy(() -> await(rollout)).isInstanceOf(RolloutWithdrawnException.class);
         assertThat(values()).containsOnly(OLD);
@@ -328,8 +329,7 @@ final class RolloutTest extends ConfigModel {
 
     @Test
     void equalConfigurationNeedsNoStages() {
-        ConfigUpdate same =
-                ConfigUpdate.replaceAll(await(operator.currentAsync()).entries());
+        ConfigUpdate same = ConfigUpdate.replaceAll(await(operator.readAsync()).entries());
 
         assertThat(await(publisher.rollOutAsync(same, plan)).isChange()).isFalse();
     }

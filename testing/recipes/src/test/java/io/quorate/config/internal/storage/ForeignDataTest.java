@@ -104,7 +104,7 @@ final class ForeignDataTest {
         }
 
         for (CompletableFuture<?> question : List.of(
-                publisher.currentAsync(),
+                publisher.readAsync(),
                 publisher.historyAsync(),
                 publisher.statusAsync(),
                 publisher.diffAsync(1, 2),
@@ -157,7 +157,7 @@ final class ForeignDataTest {
         model.await(
                 session.commit(Commit.builder().update(HEAD, Bytes.utf8("torn")).build()));
 
-        model.await(publisher.deleteAsync(false));
+        model.await(publisher.deleteAsync());
         publish(2);
 
         assertThat(watch().current().revision()).isEqualTo(1);
@@ -213,7 +213,8 @@ final class ForeignDataTest {
     }
 
     private ConfigWatcher<Limit> watch() {
-        ConfigWatcher<Limit> watcher = client.watchConfig("shop", Limit.class);
+        ConfigWatcher<Limit> watcher =
+                ConfigWatcher.builder("shop", Limit.class).start(client);
         model.await(watcher.awaitAsync(any -> true));
         return watcher;
     }

@@ -119,7 +119,7 @@ final class LastGoodFileTest {
         publish(model, "1");
         Quorate client = options(model).openLazily(silentFor(Duration.ofSeconds(5), model));
 
-        ConfigWatcher<Usual> watcher = client.watchConfig(NAME, Usual.class);
+        ConfigWatcher<Usual> watcher = ConfigWatcher.builder(NAME, Usual.class).start(client);
 
         assertThat(watcher.current().value()).isEqualTo(new Usual(3));
         assertThat(watcher.current().origin()).isEqualTo(Origin.DEFAULTS);
