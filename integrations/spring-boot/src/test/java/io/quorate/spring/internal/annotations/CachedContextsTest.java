@@ -2,7 +2,6 @@ package io.quorate.spring.internal.annotations;
 
 import static io.quorate.spring.internal.annotations.BareApplication.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.Quorate;
 import io.quorate.leader.LeaderLatch;
@@ -11,7 +10,7 @@ import io.quorate.spi.Backends;
 import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.autoconfigure.QuorateAutoConfiguration;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,8 +28,11 @@ import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.util.ClassUtils;
 
-/** Two cached test contexts share a backend. Spring 7 pauses the one that is not in use. */
-@Gate
+/**
+ * Two cached test contexts share a backend. Spring 7 pauses the one that is not in use. On Spring 6, the test makes the
+ * same calls itself.
+ */
+@Full
 final class CachedContextsTest {
 
     @AutoClose
@@ -85,14 +87,22 @@ final class CachedContextsTest {
 
     @Test
     void onlyTheContextInUseLeadsAndRunsJobs() throws Exception {
-        assumeTrue(ClassUtils.hasMethod(ConfigurableApplicationContext.class, "pause"), "Spring 6 pauses no context");
+        boolean springPauses = ClassUtils.hasMethod(ConfigurableApplicationContext.class, "pause");
         List<Class<?>> tests = List.of(First.class, Second.class, First.class, Second.class, First.class);
         Timed paused = new Timed();
         try {
             for (Class<?> test : tests) {
                 TestContextManager manager = new TestContextManager(test);
-                paused = use(manager.getTestContext().getApplicationContext(), paused);
+                var context = (ConfigurableApplicationContext)
+                        manager.getTestContext().getApplicationContext();
+                if (!springPauses) {
+                    context.start();
+                }
+                paused = use(context, paused);
                 manager.afterTestClass();
+                if (!springPauses && context.getBean(RecipeLifecycle.class).isPauseable()) {
+                    context.stop();
+                }
             }
         } finally {
             tests.forEach(test -> new TestContextManager(test).getTestContext().markApplicationContextDirty(null));
