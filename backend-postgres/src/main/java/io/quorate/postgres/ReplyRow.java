@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * column would cost the server time, so it has only one, with an array of pairs:
  *
  * <pre>
- * REVISION LONGEST_TIMEOUT IS_QUARANTINED STAMP IS_SERVED ORIGIN    the results, separated by semicolons
- * POSITION CREATED MODIFIED OWNER CREATED_AT KEY                    the value
+ * REVISION LONGEST_TIMEOUT IS_QUARANTINED STAMP IS_SERVED ORIGIN EPOCH_STAMP    the results, separated by semicolons
+ * POSITION CREATED MODIFIED OWNER CREATED_AT KEY                                the value
  * ...
  * </pre>
  *
@@ -41,8 +41,15 @@ import org.jspecify.annotations.Nullable;
  * @param longestTimeout the longest timeout of any session
  * @param isQuarantined whether the writes wait because of a failover
  * @param origin identifies the database. It can change during a session, as in a {@code pg_upgrade}
+ * @param epochStamp the first stamp since the last failover or restore
  */
-record ReplyRow(Exchange.Reply reply, long stamp, Duration longestTimeout, boolean isQuarantined, String origin) {
+record ReplyRow(
+        Exchange.Reply reply,
+        long stamp,
+        Duration longestTimeout,
+        boolean isQuarantined,
+        String origin,
+        long epochStamp) {
 
     /**
      * Reads the row; empty if the session has expired. With {@code onlyRenews}, the call has replaced a failed exchange
@@ -78,7 +85,8 @@ record ReplyRow(Exchange.Reply reply, long stamp, Duration longestTimeout, boole
                 Long.parseLong(state[3]),
                 Duration.ofMillis(Long.parseLong(state[1])),
                 state[2].equals("t"),
-                state[5]));
+                state[5],
+                Long.parseLong(state[6])));
     }
 
     private static Optional<Entry> entry(String[] words, byte @Nullable [] value) {

@@ -9,6 +9,7 @@ import io.quorate.spi.SessionOptions;
 import io.quorate.spi.kit.BackendText;
 import io.quorate.spi.kit.Exchange;
 import io.quorate.spi.kit.KeyRange;
+import io.quorate.spi.kit.Proofs;
 import io.quorate.spi.kit.StoreConnection;
 import java.net.SocketTimeoutException;
 import java.sql.PreparedStatement;
@@ -39,7 +40,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
     static final String END = "call quorate.end_session(?, ?, null)";
 
     /** The result of opening a session. The origin identifies the database. */
-    private record Opened(long id, long stamp, String origin) {}
+    private record Opened(long id, long stamp, String origin, long sentNanos) {}
 
     private final Database database;
     private final Connections connections;
@@ -49,6 +50,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
 
     private final String exchangeSql;
     private final Duration usualTimeout;
+    private final long provenNanos;
     private final int lockTimeoutMillis;
     /**
      * Earlier stamps of this session with their ages. Maintenance sends them, and the server expires the sessions that
@@ -64,6 +66,8 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
      */
     private long stamp;
 
+    /** When the last confirmed renewal was sent. */
+    private long renewalNanos;
     /** When the last reply arrived. */
     private long replyNanos;
     /** The limit of the next call. It grows after a socket timeout, and returns to the usual one after a reply. */
@@ -96,6 +100,8 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         this.id = new SessionId(opened.id());
         this.origin = opened.origin();
         this.stamp = opened.stamp();
+        this.renewalNanos = opened.sentNanos();
+        this.provenNanos = Proofs.provenNanos(options.timeout());
         this.exchangeSql = database.sql(EXCHANGE);
         this.usualTimeout = options.timeout().dividedBy(2);
         this.timeout = usualTimeout;
@@ -149,7 +155,9 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
             // Cancels the call. Otherwise each attempt would leave a process behind that waits for a missing standby.
             call.setQueryTimeout((int) limit.toSeconds());
             connection.setTimeout(limit.plusSeconds(1));
-            return connection.readRow(call, row -> new Opened(row.getLong(1), row.getLong(2), row.getString(3)));
+            long sentNanos = database.ticker().nanos();
+            return connection.readRow(
+                    call, row -> new Opened(row.getLong(1), row.getLong(2), row.getString(3), sentNanos));
         }
     }
 
@@ -176,13 +184,14 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         watched.addAll(exchange.watched());
         watched.removeAll(exchange.unwatched());
         isWatching = !watched.isEmpty();
+        long sentNanos = database.ticker().nanos();
         ReplyRow row;
         try {
             row = callOrRenew(exchange).orElse(null);
         } catch (SQLException | RuntimeException e) {
             throw failed(SqlFailures.asSql(e));
         }
-        if (row == null) {
+        if (row == null || mayHaveExpiredBeforeFailover(row)) {
             keepForNextSession();
             throw new SessionExpiredException(id);
         }
@@ -194,6 +203,7 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         if (exchange.maintenance() || stamps.isEmpty()) {
             stamps.add(row.stamp(), row.longestTimeout());
         }
+        renewalNanos = sentNanos;
         replyNanos = database.ticker().nanos();
         stamp = row.stamp();
         origin = row.origin();
@@ -201,6 +211,17 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
         isQuarantined = row.isQuarantined();
         seenRevision = row.reply().revision();
         return row.reply();
+    }
+
+    /**
+     * Returns whether this is the first reply after a failover or restore that may have lost commits, and arrives after
+     * the session's deadline. The former server may then have expired the session, and granted a lock for which it was
+     * next in line to another client. The new server still has the ticket, so the lock would have two holders.
+     */
+    private boolean mayHaveExpiredBeforeFailover(ReplyRow row) {
+        return stamp < row.epochStamp()
+                && (row.isQuarantined() || !database.options().losslessFailover())
+                && database.ticker().nanos() - renewalNanos >= provenNanos;
     }
 
     /** Renews the session if the server answers with an error, because that error may repeat for a long time. */

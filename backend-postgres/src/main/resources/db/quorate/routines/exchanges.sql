@@ -117,8 +117,8 @@ end $$;
 
 create or replace function quorate.first_line(p_revision bigint, p_head quorate.head, p_state text, p_results bytea)
 returns bytea[] language sql stable as $$
-    select array[[textsend(
-        concat_ws(' ', p_revision, p_head.longest_timeout_ms, p_head.quarantined, p_state, p_head.origin)), p_results]]
+    select array[[textsend(concat_ws(' ', p_revision, p_head.longest_timeout_ms, p_head.quarantined, p_state,
+        p_head.origin, p_head.epoch_stamp)), p_results]]
 $$;
 
 -- Returns the reply to an exchange, or null if the session has expired. The Java class ReplyRow describes its lines.

@@ -31,9 +31,9 @@ final class ExchangesSqlTest extends SqlTest {
         return "select quorate.renew(1, " + stamp + ", " + seen + ", 32, true, null);";
     }
 
-    /** Joins the parts of the reply with bars, and leaves out the origin. */
+    /** Joins the parts of the reply with bars, and leaves out the origin and the epoch's stamp. */
     private static String read(int number, boolean onlyRenews, String steps) {
-        return ("select string_agg(replace(encode(part, 'escape'), ' ' || quorate.origin(), ''), '|')"
+        return ("select string_agg(replace(encode(part, 'escape'), ' ' || quorate.origin() || ' 5000', ''), '|')"
                         + " from unnest(quorate.exchange_reads(1, 5500, 950, %d, 3, %s, %s)) part;")
                 .formatted(number, onlyRenews, steps);
     }

@@ -141,6 +141,31 @@ final class FailoverTest extends ServerTest {
     }
 
     @Test
+    @Full
+    void waiterWhoseExpiryWasLostDoesNotGetTheLock() throws Exception {
+        PostgresServer standby = own(server.startStandby());
+        Quorate holder = client("holder", backend(server.dataSource()), Duration.ofMinutes(1));
+        // With its short timeout, this client soon expires a silent session.
+        LockLease first = client("first").lock("a").acquire();
+        Quorate waiter = client("waiter", through(address));
+        Session session = await(waiter.context().session());
+        CompletableFuture<LockLease> waiting = waiter.lock("a").acquireAsync();
+        awaitRenewals(session, 2);
+        silence(address);
+        first.close();
+        standby.catchUpWith(server);
+        standby.stopReplicating();
+        LockLease held = holder.lock("a").acquire(LIMIT);
+
+        failOverTo(standby);
+        address.refuse(false);
+
+        eventually(() -> waiting.isDone() || session.state() == SessionState.EXPIRED);
+        assertThat(held.isHeld()).isTrue();
+        assertThat(waiting).isNotCompleted();
+    }
+
+    @Test
     void holderKeepsItsLockIfNothingWasLost() throws Exception {
         PostgresServer standby = own(server.startStandby());
         server.set("synchronous_standby_names", "*");

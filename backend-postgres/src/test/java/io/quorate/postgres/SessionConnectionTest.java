@@ -10,6 +10,7 @@ import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionExpiredException;
 import io.quorate.SessionId;
+import io.quorate.spi.SessionOptions;
 import io.quorate.spi.kit.Exchange;
 import io.quorate.spi.kit.KeyRange;
 import java.net.SocketTimeoutException;
@@ -118,6 +119,61 @@ final class SessionConnectionTest extends PoolTest {
         advance(Duration.ofMillis(1));
 
         assertThat(exchange(false, ENQUEUE).results()).hasSize(1);
+    }
+
+    /** A renewal proves the session for 58,680 ms. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void sessionSurvivesAFailoverOnlyWhileProven(boolean isQuarantined) {
+        String failover = PROMOTE + "select quorate.checked_head(false);" + head("quarantined = " + isQuarantined);
+        for (int i = 0; i < 2; i++) {
+            advance(Duration.ofMillis(58_679));
+            run(failover);
+            exchange(false);
+        }
+
+        advance(Duration.ofMillis(58_680));
+        run(failover);
+
+        assertThatThrownBy(() -> exchange(false)).isInstanceOf(SessionExpiredException.class);
+    }
+
+    @Test
+    void lateSessionSurvivesALosslessFailoverButNoRestore() {
+        Database lossless = new Database(
+                pool.source, PostgresOptions.builder().losslessFailover(true).build(), database.ticker());
+        session = SessionConnection.open(
+                lossless,
+                connections,
+                notifications,
+                SessionOptions.builder("a").build(),
+                () -> {});
+        try {
+            advance(Duration.ofHours(1));
+            run(PROMOTE);
+            assertThat(exchange(false).postponed()).isFalse();
+
+            advance(Duration.ofHours(1));
+            run(RESTORE);
+            assertThatThrownBy(() -> exchange(false)).isInstanceOf(SessionExpiredException.class);
+        } finally {
+            session.close();
+        }
+    }
+
+    @Test
+    void stampAgesFromItsArrival() throws Exception {
+        hold("lock quorate.head");
+        FutureTask<Exchange.Reply> slow = new FutureTask<>(() -> exchange(false));
+        new Thread(slow).start();
+        eventually(() -> !run("select pid from pg_locks where not granted").isEmpty());
+        advance(Duration.ofMinutes(1));
+        other("commit");
+        slow.get();
+
+        exchange(true);
+
+        assertResult(SILENT_SESSIONS, "2");
     }
 
     @Test
