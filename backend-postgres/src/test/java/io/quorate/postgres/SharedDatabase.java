@@ -6,6 +6,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** A server with the schema and two open connections, which tests use one after the other. */
@@ -20,6 +21,11 @@ final class SharedDatabase {
     final PostgresServer server = PostgresServer.start("autovacuum = off", "jit = off");
     Connection first = connect();
     Connection second = connect();
+
+    /** The script that the next reset installs in place of the real one. */
+    @Nullable
+    String mutant;
+
     private String installed = "";
     private int installations;
 
@@ -41,7 +47,7 @@ final class SharedDatabase {
     void reset() throws SQLException {
         run(second, DEFAULTS);
         run(first, DEFAULTS);
-        String script = Schema.script();
+        String script = mutant == null ? Schema.script() : mutant;
         if (script.equals(installed)) {
             return;
         }
