@@ -313,6 +313,50 @@ enum SourceBug {
             "zab/Looking.java",
             "if (!claimsToLead(leader) || !isBacked(leader)) { return false; } if (heardFrom",
             "if (heardFrom[leader] != null && heardFrom"),
+    /** A leader offers an epoch that it may forget in a crash. */
+    EPOCH_OFFERED_BEFORE_IT_IS_DURABLE(
+            Check.PROTOCOL,
+            Source.LEADER,
+            "persistPromise(peer.roleNumber, promise);",
+            "persistPromise(peer.roleNumber, promise); onPromisePersisted();",
+            Source.LEADER,
+            "StorageCompletion.PromisePersisted) { onPromisePersisted();",
+            "StorageCompletion.PromisePersisted) {"),
+    /** A follower acknowledges an epoch that it may forget in a crash. */
+    EPOCH_ACKNOWLEDGED_BEFORE_IT_IS_DURABLE(
+            Check.PROTOCOL,
+            "zab/Following.java",
+            "if (phase == Phase.DISCOVERY) { acknowledgeEpoch(true);",
+            "if (phase == Phase.DISCOVERY) {",
+            "zab/Following.java",
+            "persistPromise(peer.roleNumber, next);",
+            "persistPromise(peer.roleNumber, next); acknowledgeEpoch(true);"),
+    /** A promise still counts after its leader has restarted. */
+    PROMISE_IGNORES_THE_INCARNATION(Check.PROTOCOL, "zab/EpochPromise.java", "&& incarnation == memberIncarnation", ""),
+    /** A leader counts a follower that has more records of the same epoch. */
+    ABDICATION_BY_EPOCH(
+            Check.PROTOCOL,
+            Source.LEADER,
+            "learner.history.end().isAfter(electedWith)",
+            "learner.history.end().epoch() > electedWith.epoch()"),
+    /** A follower appends a record that continues another history. */
+    CHAIN_HASH_UNCHECKED(Check.PROTOCOL, "zab/Following.java", "&& record.prevHash() == end.hash()", ""),
+    /** A leader commits a record that only a minority has. */
+    ONE_COPY_TOO_FEW_COMMITS(Check.PROTOCOL, "zab/Learners.java", "isReachedBy(copies)", "isReachedBy(copies + 1)"),
+    /** A leader counts its own copy before the fsync. */
+    LEADER_COUNTS_ITS_UNSYNCED_COPY(
+            Check.PROTOCOL,
+            Source.LEADER,
+            "durableAtQuorum(log.durableIndex())",
+            "durableAtQuorum(log.writtenIndex())"),
+    /** A new leader chooses a read index before it knows which records are committed. */
+    ROUND_BEFORE_ESTABLISHED(
+            Check.PROTOCOL,
+            Source.LEADER,
+            "if (phase == Phase.BROADCAST) { rounds.request(",
+            "if (true) { rounds.request("),
+    /** A leader confirms a read without asking whether it still leads. */
+    ROUND_NEEDS_NO_ANSWER(Check.PROTOCOL, "zab/Learners.java", "peer.quorum().isReachedBy(answers)", "true"),
     /** Answers to earlier rounds confirm a new one, so a replaced leader serves stale reads. */
     OLD_ANSWERS_CONFIRM(Check.PROTOCOL, "zab/Learners.java", "learner.heardRound >= round", "learner.heardRound > 0"),
     /** A session's read misses a write that a follower has committed before the leader. */

@@ -327,6 +327,27 @@ class ZabPaperTest {
         assertThat(bench.effects.has("confirmed")).isFalse();
     }
 
+    /** Until then, the leader's commit index may be lower than that of the previous leader. */
+    @Test
+    void roundIsIgnoredUntilTheEpochIsEstablished() {
+        DurableState disk = Bench.disk(1, 2, 6, 1, 2);
+        Bench bench = Bench.leader(disk)
+                .receive(2, new Message.FollowerInfo(1, true, 0, Bench.FORMAT))
+                .promiseDurable(2, 3, 7)
+                .receive(2, new Message.AckEpoch(2, true, disk.history()))
+                .receive(2, new Message.Ack(2, 3));
+        bench.step(new Event.BeginRound(5));
+        bench.durableThrough(3).step(new Event.BeginRound(6));
+
+        for (Message.Ping ping : bench.effects.sent(Message.Ping.class)) {
+            bench.receive(2, new Message.Pong(2, ping.round()));
+        }
+
+        assertThat(bench.effects.lines)
+                .filteredOn(line -> line.startsWith("confirmed"))
+                .containsExactly("confirmed 6 3");
+    }
+
     /** A proposal names the newest round, even if the follower answered it long ago. */
     @Test
     void followerAnswersTheRoundOfAProposalOnce() {
