@@ -307,6 +307,62 @@ enum SourceBug {
             "zab/MemberChanges.java",
             "&& Math.min(learner.acknowledged, peer.commitIndex()) >= learner.admission",
             ""),
+    /** A new disk counts before it has the record of its admission. */
+    ADMITTED_BEFORE_IT_IS_STORED(
+            Check.ADMISSION,
+            Source.CHANGES,
+            "Math.min(learner.acknowledged, peer.commitIndex())",
+            "peer.commitIndex()"),
+    /** A new disk counts as soon as it has the record of its admission. */
+    ADMITTED_BY_ITS_OWN_COPY(
+            Check.ADMISSION,
+            Source.CHANGES,
+            "Math.min(learner.acknowledged, peer.commitIndex())",
+            "learner.acknowledged"),
+    /** A new disk leads before its admission. */
+    NEW_DISK_LEADS(
+            Check.ADMISSION,
+            Source.LOOKING,
+            "peer.quorum().includes(leader) && voter",
+            "peer.quorum().includes(leader)"),
+    /** A new disk counts for an epoch before its admission. */
+    NEW_DISK_SUPPORTS_A_LEADER(Check.ADMISSION, "zab/Following.java", "promised && promise.voter()", "promised"),
+    /** A new disk counts for commits and reads before its admission. */
+    NEW_DISK_COUNTS_AS_A_FOLLOWER(
+            Check.ADMISSION,
+            "zab/Learners.java",
+            "return learner.isActive() && learner.voter &&",
+            "return learner.isActive() &&"),
+    /** A leader accepts a replaced disk. */
+    OLD_DISK_FOLLOWS(Check.ADMISSION, Source.CHANGES, "info.voter() && roster.isReplaced(id, info.disk())", "false"),
+    /** A disk takes part although its own log names another one. */
+    OLD_DISK_IGNORES_ITS_LOG(Check.ADMISSION, Source.LOOKING, "state.roster().isReplaced(self, state.disk())", "false"),
+    /** A leader changes the members before it has committed a record of its own epoch. */
+    CHANGE_BEFORE_THE_EPOCH_IS_ESTABLISHED(
+            Check.MEMBERS,
+            Source.LEADER,
+            "if (!takesProposals()) {",
+            "if (phase != Phase.SYNCHRONIZATION && !takesProposals()) {"),
+    /** One list gives a vote to all joining members. */
+    SEVERAL_MEMBERS_GAIN_A_VOTE(
+            Check.MEMBERS,
+            Source.CHANGES,
+            "MemberList next = present.with(id, MemberList.Part.VOTER);",
+            "MemberList next = MemberList.of(present.text().replace(\"JOINING\", \"VOTER\"));"),
+    /** A leader logs a list without itself, and still counts its own copy. */
+    LEADER_REMOVES_ITSELF(
+            Check.MEMBERS,
+            Source.CHANGES,
+            "if (!next.voters().contains(peer.config.self())) {",
+            "if (next.voters().isEmpty()) {",
+            Source.LEADER,
+            "if (leaves &&",
+            "if (false &&"),
+    /** A member leads although its own list gives it no vote. */
+    OBSERVER_LEADS(Check.MEMBERS, Source.LOOKING, "peer.quorum().includes(leader) && voter", "voter"),
+    /** A member without a vote on the leader's list counts for the epoch. */
+    OBSERVER_SUPPORTS_A_LEADER(
+            Check.MEMBERS, Source.LEADER, "if (!peer.quorum().includes(learner.member)) {", "if (false) {"),
     /** A member joins a leader because others name it, and so follows a crashed leader for ever. */
     LEADER_BY_HEARSAY(
             Check.ELECTION,
@@ -382,6 +438,7 @@ enum SourceBug {
         HISTORIES("internal.tree.RandomHistoryTest"),
         DIGEST("internal.tree.DigestTest"),
         ADMISSION("internal.zab.AdmissionTest"),
+        MEMBERS("internal.zab.MemberListTest"),
         ELECTION("internal.zab.FastLeaderElectionPaperTest"),
         PROTOCOL("internal.zab.ZabPaperTest"),
         FOLLOWER_COMMIT("internal.zab.FollowerCommitTest"),
@@ -409,6 +466,8 @@ enum SourceBug {
         static final String SNAPSHOTS = "log/snapshot/SnapshotStore.java";
         static final String QUEUE = "member/DurableStore.java";
         static final String LEADER = "zab/Leading.java";
+        static final String LOOKING = "zab/Looking.java";
+        static final String CHANGES = "zab/MemberChanges.java";
         static final String STORAGE = "log/MemberStorage.java";
         static final String EXAMINATION = "log/Examination.java";
         static final String VALIDATOR = "tree/validation/Validator.java";

@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 class AdmissionTest {
 
     private static final Roster MEMBER_2_HAS_DISK_8 = admitted(2, 8);
+    private static final DurableState NEW_DISK =
+            Bench.state(new EpochPromise(0, 0, 0, false), History.EMPTY, LogPoint.GENESIS);
 
     private static Roster admitted(int member, long disk) {
         return new Roster(MemberList.UNCHANGED, Map.of(member, disk), ZabConfig.OLDEST_FORMAT);
@@ -47,6 +49,22 @@ class AdmissionTest {
                 .isEmpty();
         bench.receive(2, new Message.Ack(1, 2));
         assertThat(bench.effects.sent(Message.Admit.class)).containsExactly(new Message.Admit(1));
+    }
+
+    @Test
+    void newDiskDoesNotLeadEvenIfItIsElected() {
+        assertThat(Bench.electedByOracle(Bench.BLANK).peer.role()).isEqualTo(RoleName.LEADING);
+        assertThat(Bench.electedByOracle(NEW_DISK).peer.role()).isEqualTo(RoleName.LOOKING);
+    }
+
+    @Test
+    void newDiskAcceptsAnEpochWithoutCountingForIt() {
+        Bench bench = Bench.follower(NEW_DISK).ticks(2).receive(3, new Message.LeaderInfo(1, 9));
+
+        bench.step(new StorageCompletion.PromisePersisted(bench.effects.roleNumber, new EpochPromise(1, 3, 9, false)));
+
+        assertThat(bench.effects.sent(Message.AckEpoch.class))
+                .containsExactly(new Message.AckEpoch(1, false, History.EMPTY));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.quorate.embedded.internal.zab;
 
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 
 /** One peer of an ensemble of three. The test plays the other members, the disk and the clock. */
 final class Bench {
@@ -15,9 +16,14 @@ final class Bench {
     final ZabPeer peer;
 
     Bench(int self, DurableState disk) {
+        this(self, disk, elected -> elected);
+    }
+
+    private Bench(int self, DurableState disk, IntUnaryOperator oracle) {
         peer = new ZabPeer(
                 new ZabConfig(self, 7, List.of(1, 2, 3), 2, 6, 20, 2, 40, 100, FORMAT, FORMAT),
-                disk.snapshot().index());
+                disk.snapshot().index(),
+                oracle);
         peer.start(effects);
         step(new StorageCompletion.Settled(effects.roleNumber, disk));
         effects.clear();
@@ -102,6 +108,11 @@ final class Bench {
         Bench bench = new Bench(3, disk).connect(1).connect(2);
         bench.receive(1, looking(1, 3, end, 0b110, false)).receive(2, looking(1, 3, end, 0b101, false));
         return bench.clear();
+    }
+
+    /** Returns a bench whose peer, member 3, wins each election without any votes. */
+    static Bench electedByOracle(DurableState disk) {
+        return new Bench(3, disk, elected -> 3);
     }
 
     /** Returns a bench whose peer, member 1, has decided to follow member 3. */

@@ -81,6 +81,43 @@ class MemberListTest {
         assertThat(logged(bench).members()).containsOnlyKeys(2, 3);
     }
 
+    /** Otherwise two leaders could each log a list, and the majorities of these lists need not share a member. */
+    @Test
+    void changeWaitsForACommitOfTheLeadersEpoch() {
+        Bench bench = Bench.leader(Bench.BLANK)
+                .receive(2, new Message.FollowerInfo(0, true, 0, Bench.FORMAT))
+                .promiseDurable(1, 3, 7)
+                .receive(2, new Message.AckEpoch(1, true, History.EMPTY))
+                .receive(2, new Message.Ack(1, 1));
+
+        bench.step(change(MemberChange.Kind.REMOVE, 1));
+        assertThat(bench.effects.appended).extracting(LogRecord::type).containsExactly(RecordType.NEWLEADER);
+
+        bench.durableThrough(1).step(change(MemberChange.Kind.REMOVE, 1));
+        assertThat(logged(bench).voters()).containsExactly(2, 3);
+    }
+
+    @Test
+    void observerDoesNotLeadEvenIfItIsElected() {
+        Bench bench = Bench.electedByOracle(diskWith("1 VOTER  \n2 VOTER  \n3 OBSERVER  \n"));
+
+        assertThat(bench.peer.role()).isEqualTo(RoleName.LOOKING);
+    }
+
+    @Test
+    void observerDoesNotCountForAnEpoch() {
+        Bench bench = Bench.leader(diskWith("1 OBSERVER  \n2 VOTER  \n3 VOTER  \n"))
+                .receive(1, new Message.FollowerInfo(0, true, 0, Bench.FORMAT))
+                .receive(2, new Message.FollowerInfo(0, true, 0, Bench.FORMAT))
+                .promiseDurable(1, 3, 7);
+
+        bench.receive(1, new Message.AckEpoch(1, true, History.EMPTY));
+        assertThat(bench.peer.phase()).isEqualTo(Phase.DISCOVERY);
+
+        bench.receive(2, new Message.AckEpoch(1, true, History.EMPTY));
+        assertThat(bench.peer.phase()).isEqualTo(Phase.SYNCHRONIZATION);
+    }
+
     @Test
     void changeThatWouldStopTheEnsembleIsRefused() {
         Bench bench = Bench.establishedLeader().step(change(MemberChange.Kind.REMOVE, 2));
@@ -169,10 +206,14 @@ class MemberListTest {
                 .receive(member, new Message.Ack(1, index));
     }
 
+    private static DurableState diskWith(String list) {
+        Roster roster = new Roster(MemberList.of(list), Map.of(), Bench.FORMAT);
+        return new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, 0, roster);
+    }
+
     /** Returns an established leader with a list, which member 2 follows. */
     private static Bench leaderOf(String list) {
-        Roster roster = new Roster(MemberList.of(list), Map.of(), Bench.FORMAT);
-        return Bench.leader(new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, 0, roster))
+        return Bench.leader(diskWith(list))
                 .receive(2, new Message.FollowerInfo(0, true, 0, Bench.FORMAT))
                 .promiseDurable(1, 3, 7)
                 .receive(2, new Message.AckEpoch(1, true, History.EMPTY))
