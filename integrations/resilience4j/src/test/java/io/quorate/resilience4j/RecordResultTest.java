@@ -62,7 +62,7 @@ final class RecordResultTest {
     @NullSource
     @ValueSource(strings = {"good", "bad", "throws", "ignored"})
     void blockingCallEndsAndCountsAlike(@Nullable String result) {
-        assertThat(outcome(() -> own.call(() -> result)))
+        assertThat(outcome(() -> "" + own.call(() -> result)))
                 .isEqualTo(outcome(() -> control.executeSupplier(() -> result)));
         assertSameState();
     }
