@@ -175,6 +175,32 @@ class RenewalTest {
     }
 
     @Test
+    void firstProofEndsATimeoutAfterTheConnectionBegan() {
+        long began = clock.get();
+        delayNext(request -> request.isRequestFor(Operation.CONNECT), TIMEOUT.toNanos() / 2 + STEP);
+
+        Session session = await(open(false));
+
+        assertThat(session.provenUntilNanos() - began).isEqualTo(TIMEOUT.toNanos() / 2 + PROOF);
+    }
+
+    /** The proof outlasts the session, so only the state can end its leases in time. */
+    @Test
+    void closedIsPublishedBeforeTheServerHearsOfIt() {
+        Session session = open();
+        CompletableFuture<SessionState> state = new CompletableFuture<>();
+        proxy.observeRequests(request -> {
+            if (request.isRequestFor(Operation.CLOSE_SESSION)) {
+                state.complete(session.state());
+            }
+        });
+
+        session.close();
+
+        assertThat(await(state)).isEqualTo(SessionState.CLOSED);
+    }
+
+    @Test
     void proofOfARenewalCountsFromTheRequest() {
         Session session = open();
 
