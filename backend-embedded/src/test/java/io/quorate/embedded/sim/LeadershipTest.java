@@ -1,6 +1,7 @@
 package io.quorate.embedded.sim;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Commit;
@@ -14,6 +15,7 @@ import io.quorate.embedded.internal.tree.txn.TreeOp;
 import io.quorate.embedded.internal.tree.txn.Txn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -77,13 +79,7 @@ class LeadershipTest {
         ask(deletion);
         assertThat(results).hasSize(2).last().isInstanceOf(Result.Failed.class);
 
-        int position = leader.id() - 1;
-        for (int other = 0; other < world.nodes().length; other++) {
-            if (other != position) {
-                world.network().block(position, other);
-                world.network().block(other, position);
-            }
-        }
+        cutOffLeader();
         ask(deletion);
 
         assertThat(leader.isEstablishedLeader()).isTrue();
@@ -119,6 +115,71 @@ class LeadershipTest {
         run(5);
 
         assertThat(leader.member().state().session(session)).isPresent();
+    }
+
+    @Test
+    void renewalStartsTheTimeoutAgain() {
+        run(500);
+        assertThat(renew()).isTrue();
+
+        run(990);
+
+        assertThat(leader.member().state().session(session)).isPresent();
+    }
+
+    @Test
+    void newLeaderStartsTheTimeoutAgain() {
+        run(500);
+        EngineNode old = leader;
+        cutOffLeader();
+        for (int ticks = 0; leader.id() == old.id(); ticks++) {
+            assertThat(ticks).as("ticks without a new leader").isLessThan(1_000);
+            run(1);
+            leader = requireNonNullElse(world.leader(), old);
+        }
+
+        run(990);
+
+        assertThat(leader.member().state().session(session)).isPresent();
+    }
+
+    @Test
+    void isolatedLeaderConfirmsNoRenewal() {
+        cutOffLeader();
+
+        assertThat(renew()).isFalse();
+    }
+
+    @Test
+    void writeDoesNotOvertakeTheExpiryOfItsSession() {
+        Key key = Key.of("/late");
+        Commit commit = Commit.builder().create(key, null).build();
+
+        leader.member().requireServing().expire(session);
+        leader.member().requireServing().submit(new Request.Write(session, 1, 0, commit));
+        run(5);
+
+        assertThat(leader.member().state().session(session)).isEmpty();
+        assertThat(leader.member().state().get(key)).isEmpty();
+    }
+
+    private void cutOffLeader() {
+        int position = leader.id() - 1;
+        for (int other = 0; other < world.nodes().length; other++) {
+            if (other != position) {
+                world.network().block(position, other);
+                world.network().block(other, position);
+            }
+        }
+    }
+
+    /** Sends a renewal, and returns whether the leader confirms it. */
+    private boolean renew() {
+        AtomicBoolean isConfirmed = new AtomicBoolean();
+        leader.member().requireServing().joinRound(session, index -> {}, () -> isConfirmed.set(true));
+        leader.planRun();
+        run(2);
+        return isConfirmed.get();
     }
 
     @Test

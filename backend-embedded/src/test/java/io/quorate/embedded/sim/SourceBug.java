@@ -203,6 +203,61 @@ enum SourceBug {
     INSTALLATION_IS_NOT_ANNOUNCED(
             Check.SCENARIOS, Source.STORAGE, "write(meta().withLog(meta().mark(), installation));", ""),
 
+    // ---- the life of a session, as in testing/specs/lease-embedded.pml
+
+    /** A replaced leader confirms renewals. */
+    ROUND_NEEDS_NO_QUORUM(
+            Check.LEADERSHIP,
+            "member/LeaderDuties.java",
+            "member.step(new Event.BeginRound(ticket));",
+            "roundConfirmed(ticket);"),
+    /** The leader confirms a renewal without starting the timeout again. */
+    ROUND_IS_NO_SIGN_OF_LIFE(Check.LEADERSHIP, "member/LeaderDuties.java", "} else { heardOf(session); }", "}"),
+    /** The leader accepts a write without starting the timeout again. */
+    WRITE_IS_NO_SIGN_OF_LIFE(Check.LEADERSHIP, "member/LeaderDuties.java", "heardOf(operation.session());", ""),
+    /** The leader expires a session whose write it has just queued. */
+    TICK_IGNORES_NEW_WRITES(Check.LEADERSHIP, "member/LeaderDuties.java", "noteHeard(); expiry.look(", "expiry.look("),
+    /** A write is proposed ahead of the expiry of its session. */
+    WRITE_OVERTAKES_EXPIRY(
+            Check.LEADERSHIP,
+            "member/LeaderDuties.java",
+            "requests.add(new Incoming(connection, 0, operation, weight));",
+            "requests.addFirst(new Incoming(connection, 0, operation, weight));"),
+    /** A new leader gives the sessions that it finds only half of their timeouts. */
+    NEW_LEADER_SHORTENS_TIMEOUT(
+            Check.LEADERSHIP,
+            "member/LeaderDuties.java",
+            "sessions().forEach(this::opened);",
+            "sessions().forEach(s -> expiry.opened(s.id(), s.timeoutMillis() * 500_000L, markedNanos));"),
+    /** A new leader confirms renewals before it has applied its log. Two places prevent that. */
+    LEADER_SERVES_BEFORE_IT_APPLIES(
+            Check.MEMBER_CHOICE,
+            "member/LeaderDuties.java",
+            "validator == null && isDrained()",
+            "validator == null",
+            "zab/Leading.java",
+            "establish(); }",
+            "establish(); return; }"),
+    /** The first proof counts from a request that did not open the session. */
+    OPENING_PROVES_FROM_ITS_LAST_REQUEST(
+            Check.MEMBER_CHOICE,
+            "session/SessionOpening.java",
+            "firstSentNanos = frontEnd.ticker.nanos(); }",
+            "} firstSentNanos = frontEnd.ticker.nanos();"),
+    /** A write counts from its last sending, although the leader received an earlier one. */
+    REPEATED_WRITE_IS_A_PROOF(Check.MEMBER_CHOICE, "session/SessionOperation.java", "applied && sends == 1", "applied"),
+    /** The answer to the first sending of a read confirms the second one. */
+    OLD_CONNECTION_CONFIRMS(Check.MEMBER_CHOICE, "session/SessionLink.java", "connection++;", ""),
+    /** A read that never reaches the leader extends the lease. */
+    LOCAL_READ_IS_A_PROOF(
+            Check.MEMBER_CHOICE, "session/SessionOperation.java", "return mode != Read.ANY;", "return true;"),
+    /** The members end a closing session while its leases still seem held. */
+    CLOSE_PRECEDES_ITS_PUBLICATION(
+            Check.MEMBER_CHOICE,
+            "session/SessionCore.java",
+            "closedPublished = true;",
+            "closedPublished = true; link.closeSession();"),
+
     // ---- the replicated state
 
     /** The last change of a commit is missing. */
@@ -434,6 +489,7 @@ enum SourceBug {
         CRASHES("internal.log.CrashConsistencyTest"),
         CRASHES_OF_A_BUSY_STORAGE("internal.member.StoreRunTest"),
         LAST_WRITE("sim.LastWriteTest"),
+        MEMBER_CHOICE("internal.session.MemberChoiceTest"),
         SCENARIOS("internal.log.ScenarioTest"),
         HISTORIES("internal.tree.RandomHistoryTest"),
         DIGEST("internal.tree.DigestTest"),

@@ -8,15 +8,18 @@ import io.quorate.embedded.internal.member.HeapBudget;
 import io.quorate.embedded.internal.member.Member;
 import io.quorate.embedded.internal.member.SteppedEnsemble;
 import io.quorate.spi.BackendView;
+import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.spi.kit.Proofs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** A session moves between the members of its process. */
+/** A session moves between the members of its process. Only answers that prove its life extend its leases. */
 class MemberChoiceTest {
 
     private final SteppedEnsemble ensemble = new SteppedEnsemble(3).start();
@@ -70,7 +73,108 @@ class MemberChoiceTest {
         assertThat(afterATick(waiting)).isCompleted();
     }
 
+    /** The leader may have heard only the first request. */
+    @Test
+    void repeatedOpeningProvesFromItsFirstRequest() {
+        CompletableFuture<Session> opening = beginOpeningOn(1);
+        runClient();
+        long firstSent = now;
+
+        ensemble.stop(1);
+        reachable = List.of(ensemble.member(2));
+        ensemble.until(() -> afterATick(opening).isDone());
+
+        Session session = opening.join();
+        assertThat(session.provenUntilNanos())
+                .isEqualTo(firstSent + Proofs.provenNanos(session.options().timeout()));
+    }
+
+    @Test
+    void repeatedWriteProvesNothing() {
+        Session session = openOn(1);
+        long before = session.provenUntilNanos();
+        CompletableFuture<?> write = create(session, "/a");
+        runClient();
+
+        // The next member applies the first copy. The second copy and the renewal never reach the leader.
+        Interference losesRequests = message -> switch (message) {
+            case WRITE, OTHER -> Interference.Delivery.IS_LOST;
+            case CONNECT, WRITE_REPLY -> Interference.Delivery.ARRIVES;
+        };
+        frontEnd.sessions().forEach(each -> each.core.link.interfere(losesRequests));
+        moveTo(List.of(ensemble.member(2)));
+
+        assertThat(afterATick(write)).isCompleted();
+        assertThat(session.provenUntilNanos()).isEqualTo(before);
+    }
+
+    @Test
+    void answerOfTheFormerMemberProvesNothing() {
+        Session session = openOn(1);
+        long before = session.provenUntilNanos();
+        CompletableFuture<?> read = session.get(Key.of("/a"), Read.LATEST);
+        runClient();
+
+        ensemble.pause(2);
+        moveTo(List.of(ensemble.member(2)));
+        ensemble.tick();
+        // A local read makes the session look for answers.
+        CompletableFuture<?> local = afterATick(session.get(Key.of("/a"), Read.ANY));
+
+        assertThat(session.provenUntilNanos()).isEqualTo(before);
+        assertThat(read).isNotDone();
+        assertThat(local).isNotDone();
+    }
+
+    @Test
+    void readOfTheMembersOwnStateProvesNothing() {
+        Session session = openOn(1);
+        long before = session.provenUntilNanos();
+
+        assertThat(afterATick(session.get(Key.of("/a"), Read.ANY))).isCompleted();
+
+        assertThat(session.provenUntilNanos()).isEqualTo(before);
+    }
+
+    @Test
+    void restartedLeaderDoesNotRenewAnEndedSession() {
+        long session = openOn(1).id().value();
+        ensemble.member(3).requireServing().expire(session);
+        ensemble.until(() -> ensemble.member(1).state().session(session).isEmpty());
+        List.of(1, 2, 3).forEach(ensemble::stop);
+        ensemble.start(2);
+        ensemble.start(3);
+        ensemble.until(ensemble.member(3)::isServing);
+
+        AtomicBoolean isConfirmed = new AtomicBoolean();
+        ensemble.member(3).requireServing().joinRound(session, index -> {}, () -> isConfirmed.set(true));
+        ensemble.tick();
+
+        assertThat(isConfirmed).isFalse();
+    }
+
+    @Test
+    void memberKeepsASessionUntilClosedIsPublished() {
+        Session session = openOn(1);
+        long id = session.id().value();
+
+        CompletableFuture<?> closed = session.closeAsync();
+        // The session's event loop, which publishes the state, does not run yet.
+        frontEnd.runOnce();
+        ensemble.tick();
+
+        assertThat(ensemble.member(1).state().session(id)).isPresent();
+        assertThat(afterATick(closed)).isCompleted();
+        assertThat(ensemble.member(1).state().session(id)).isEmpty();
+    }
+
     private Session openOn(int member) {
+        CompletableFuture<Session> opening = beginOpeningOn(member);
+        ensemble.until(() -> afterATick(opening).isDone());
+        return opening.join();
+    }
+
+    private CompletableFuture<Session> beginOpeningOn(int member) {
         reachable = List.of(ensemble.member(member));
         EmbeddedBackend backend = new EmbeddedBackend(
                 frontEnd,
@@ -78,10 +182,7 @@ class MemberChoiceTest {
                 () -> new BackendView("test", false, List.of()),
                 () -> CompletableFuture.completedFuture(null),
                 client -> {});
-        CompletableFuture<Session> opening =
-                backend.open(SessionOptions.builder("ana").build());
-        ensemble.until(() -> afterATick(opening).isDone());
-        return opening.join();
+        return backend.open(SessionOptions.builder("ana").build());
     }
 
     private static CompletableFuture<?> create(Session session, String key) {

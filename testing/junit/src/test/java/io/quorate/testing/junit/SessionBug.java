@@ -17,6 +17,12 @@ enum SessionBug {
             "member/SessionExpiry.java",
             "heard.lookAt = heard.at + heard.timeoutNanos;",
             "heard.lookAt = now + heard.timeoutNanos;"),
+    /** The proof does not allow for a slow clock. */
+    PROOF_HAS_NO_MARGIN(
+            ProvenDeadlineTest.class,
+            "session/SessionProof.java",
+            "- timeoutNanos / 500 - Math.max(TimeUnit.MILLISECONDS.toNanos(50), timeoutNanos / 50)",
+            ""),
     /** The life of a session is measured from the answer to its renewal. */
     PROOF_COUNTS_FROM_THE_ANSWER(
             ProvenDeadlineTest.class,
