@@ -61,8 +61,9 @@ final class RecordResultTest {
     @ParameterizedTest
     @NullSource
     @ValueSource(strings = {"good", "bad", "throws", "ignored"})
+    @SuppressWarnings("NullAway") // It does not see that the type of a result may be nullable.
     void blockingCallEndsAndCountsAlike(@Nullable String result) {
-        assertThat(outcome(() -> "" + own.call(() -> result)))
+        assertThat(outcome(() -> own.call(() -> result)))
                 .isEqualTo(outcome(() -> control.executeSupplier(() -> result)));
         assertSameState();
     }
