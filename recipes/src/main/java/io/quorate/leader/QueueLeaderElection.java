@@ -236,9 +236,16 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
             Run run = current;
             if (run != null && run.term == term) {
                 run.hasSteppedDownEarly |= context().ticker().nanos() - run.electedNanos < SHORT_TERM.toNanos();
-                stop(run);
+                stopOnce(run);
             }
         });
+    }
+
+    /** Does not interrupt a task again, which would abort its cleanup. */
+    private void stopOnce(Run run) {
+        if (!run.isStopping) {
+            stop(run);
+        }
     }
 
     private void stop(Run run) {
@@ -399,7 +406,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
                     this,
                     Durations.format(closeTimeout));
         }
-        stop(run);
+        stopOnce(run);
         closeTimer.set(closeTimeout.compareTo(LAST_TIMEOUT) < 0 ? closeTimeout : LAST_TIMEOUT, () -> stopWaiting(run));
     }
 

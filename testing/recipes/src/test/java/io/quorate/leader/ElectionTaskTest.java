@@ -1,5 +1,6 @@
 package io.quorate.leader;
 
+import java.util.concurrent.Semaphore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -89,6 +90,37 @@ final class ElectionTaskTest extends ModelClients {
 
         assertThat(inTime).isCompletedWithValue(false);
         assertThat(election.lastFailure()).containsInstanceOf(TimeoutExceededException.class);
+    }
+
+    /** A closing job steps down when its election's close timeout ends. A second interrupt would abort its cleanup. */
+    @Test
+    void stepDownAndCloseTimeoutInterruptATaskOnlyOnce() throws InterruptedException {
+        LeaderElection election = leading(builder.finishOnClose(true));
+        Semaphore steps = new Semaphore(0);
+        Semaphore mayEnd = new Semaphore(0);
+        CompletableFuture<Boolean> isInterruptedAgain = new CompletableFuture<>();
+        terms.get(0).runOnThread(term -> {
+            try {
+                steps.release();
+                mayEnd.acquire();
+            } catch (InterruptedException e) {
+                steps.release();
+                mayEnd.acquireUninterruptibly();
+                isInterruptedAgain.complete(Thread.interrupted());
+            }
+        });
+        steps.acquire();
+        terms.get(0).stepDown();
+        settle();
+        steps.acquire();
+
+        terms.get(0).stepDown();
+        election.closeAsync();
+        time().advance(Duration.ofMillis(10_500));
+        mayEnd.release();
+
+        assertThat(isInterruptedAgain.join()).isFalse();
+        end.complete(true);
     }
 
     @Test
