@@ -43,7 +43,7 @@ final class AbandonedCallsTest {
     /** For a pattern of calls, the pattern of the operations that do not count as their change. */
     private static final Map<String, String> EXEMPT = Map.of(
             // These calls remove empty parents after their change, which succeeds only while they are empty.
-            "ConfigPublisher.delete", "Delete /config(-revisions)?/orders",
+            "ConfigPublisher.(delete|forceDelete)", "Delete /config(-revisions)?/orders",
             "TaskQueue.delete", "Delete /tasks/orders[/a-z]*",
             "CircuitBreaker.clearOverride(ByName)?", "Delete /breakers/shared/[a-z]+",
             // The marker has no effect without a canary, and its removal withdraws the canary.

@@ -149,8 +149,9 @@ final class SigtermTest {
             outputAtTakeover.thenRun(() -> System.out.println(
                     program + " was taken over after " + (System.nanoTime() - begun) / 1_000_000 + " ms"));
             process.destroy();
-            CompletableFuture.delayedExecutor(program == SignalledProgram.LEASE_FOR_LIFE ? 10 : 30, TimeUnit.SECONDS)
-                    .execute(process::destroyForcibly);
+            process.onExit()
+                    .completeOnTimeout(process, program == SignalledProgram.LEASE_FOR_LIFE ? 10 : 30, TimeUnit.SECONDS)
+                    .thenAccept(Process::destroyForcibly);
         }
 
         void check() throws Exception {
