@@ -43,7 +43,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Runs the README's test, and tests with a class archive, which Surefire cannot use. -->
+      <!-- Runs the tutorial's test, and tests with a class archive, which Surefire cannot use. -->
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-console</artifactId>
       <scope>test</scope>

@@ -20,13 +20,13 @@ class Invoices {
     }
 
     @PostMapping("/invoices")
-    @Locked("invoices") // One caller in the cluster. The database refuses the commit of a stale holder.
+    @Locked("invoices") // One caller at a time. If the lock is lost, the transaction rolls back.
     @Transactional
     void create() {
         jdbc.update(INSERT_NEXT_NUMBER);
     }
 
-    @ClusterScheduled(name = "report", every = "2s") // Once for each due time, on one instance.
+    @ClusterScheduled(name = "report", every = "2s") // Each run happens on only one instance.
     void report() {
         System.out.println("Report: " + summary());
     }

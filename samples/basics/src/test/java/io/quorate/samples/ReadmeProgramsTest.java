@@ -3,57 +3,35 @@ package io.quorate.samples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.support.Gate;
-import java.lang.reflect.Method;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.spi.ToolProvider;
+import java.util.List;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Copies the program of the README into an empty directory, compiles it, and runs it on two backends. */
+/** Runs the program that holds the README's snippets. {@link GuideTest} checks that the README quotes it exactly. */
 @Gate
 final class ReadmeProgramsTest {
 
+    private static final List<String> OUTPUT = List.of(
+            "Shipped order 42",
+            "The leader sent the reports",
+            "The pool size was 8, and is now 16",
+            "The bank charged order 42");
+
     @Test
-    void copiedProgramRuns(@TempDir Path directory) throws Exception {
-        String name = "FourRecipes";
-        String output = String.join(
-                " ",
-                "Ships order 42 under token \\d+",
-                "Only the leader sends reports",
-                "Calls the bank, unless it keeps failing",
-                "Pool\\[size=8] Pool\\[size=16] .*size: the value is not an int.*");
-        compile(Files.writeString(directory.resolve(name + ".java"), program(name)));
+    void snippetsRunOnAPrivateQuorum() throws Exception {
+        assertThat(run()).isEqualTo(OUTPUT);
+    }
 
-        URL[] classes = {directory.toUri().toURL()};
-        try (URLClassLoader loader = new URLClassLoader(classes, getClass().getClassLoader());
-                TestingServer server = new TestingServer()) {
-            Method main = loader.loadClass(name).getMethod("main", String[].class);
-            String zooKeeper = "zookeeper://" + server.getConnectString() + "/shop?connectionTimeout=60s";
+    @Test
+    void snippetsRunOnZooKeeper() throws Exception {
+        try (TestingServer server = new TestingServer()) {
+            String uri = "zookeeper://" + server.getConnectString() + "/shop?connectionTimeout=60s";
 
-            assertThat(run(main)).matches(output);
-            assertThat(run(main, zooKeeper)).matches(output);
+            assertThat(run(uri)).isEqualTo(OUTPUT);
         }
     }
 
-    private static String program(String name) {
-        return Page.read(Page.ROOT.resolve("README.md")).blocks("java").stream()
-                .filter(block -> block.contains("public class " + name + " "))
-                .findAny()
-                .orElseThrow();
-    }
-
-    private static void compile(Path source) {
-        String classPath = System.getProperty("java.class.path");
-        ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
-        assertThat(javac.run(System.out, System.err, "-proc:none", "-cp", classPath, source.toString()))
-                .isZero();
-    }
-
-    private static String run(Method main, String... args) throws Exception {
-        return String.join(" ", Output.of(() -> main.invoke(null, (Object) args)));
+    private static List<String> run(String... args) throws Exception {
+        return Output.of(() -> FourRecipes.main(args));
     }
 }

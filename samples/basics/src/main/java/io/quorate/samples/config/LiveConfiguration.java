@@ -69,7 +69,7 @@ public final class LiveConfiguration {
                 try {
                     publisher.publish(tooSmall);
                 } catch (ConfigRefusedException e) {
-                    System.out.println("stopped  " + e.check().reasons());
+                    System.out.println("stopped  " + e.reasons());
                 }
 
                 System.out.println("         ben forces it");

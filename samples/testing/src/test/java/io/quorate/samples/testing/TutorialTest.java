@@ -18,8 +18,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Copies the test from the README as a reader does, and runs it before and after the fix that the README shows. */
-class ReadmeTest {
+/** Copies the tutorial's one-file test as a reader does, and runs it before and after the fix that the page shows. */
+class TutorialTest {
 
     @Test
     void mistakeGivesTheQuotedReport(@TempDir Path directory) throws Exception {
@@ -39,7 +39,8 @@ class ReadmeTest {
     }
 
     private static String section() throws IOException {
-        return Files.readString(Path.of("../../README.md")).split("## One test, every fault", -1)[1];
+        String page = Files.readString(Path.of("../../docs/tutorials/test-with-faults.md"));
+        return page.split("## A complete example in one file", -1)[1];
     }
 
     private static String quoted(String beginning) throws IOException {
@@ -68,7 +69,7 @@ class ReadmeTest {
 
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         URL[] classes = {directory.toUri().toURL()};
-        try (URLClassLoader loader = new URLClassLoader(classes, ReadmeTest.class.getClassLoader())) {
+        try (URLClassLoader loader = new URLClassLoader(classes, TutorialTest.class.getClassLoader())) {
             var request =
                     LauncherDiscoveryRequestBuilder.request().selectors(selectClass(loader.loadClass("InvoiceTest")));
             LauncherFactory.create().execute(request.build(), listener);
