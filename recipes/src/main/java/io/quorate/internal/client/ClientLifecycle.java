@@ -115,9 +115,10 @@ public final class ClientLifecycle {
             sessions.letTimePass(opened, Await.FOREVER);
             return Await.forever(opened);
         } catch (Throwable e) {
+            CompletableFuture<Void> closed = closeAsync();
             if (ownBackend != null && e instanceof QuorateException) {
                 // An event loop may be closing the backend already. A caller that retries needs its port and directory.
-                Blocking.join(closeAsync());
+                Blocking.join(closed);
             }
             closeOwnBackend();
             throw e;
