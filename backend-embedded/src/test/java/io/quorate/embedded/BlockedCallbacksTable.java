@@ -190,7 +190,7 @@ final class BlockedCallbacksTable {
 
     private static List<Row> calls() {
         return List.of(
-                new Row("CircuitBreaker.execute", user -> breaker(user).call(() -> user.returning(1))),
+                new Row("CircuitBreaker.call", user -> breaker(user).call(() -> user.returning(1))),
                 new Row("CircuitBreaker.callAsync", user -> breaker(user).callAsync(() -> user.stage(1))),
                 new Row("CircuitBreaker.run", user -> breaker(user).run(user::block)),
                 new Row("CircuitBreaker.onChange", user -> {
