@@ -9,6 +9,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
 import io.quorate.spi.Snapshot;
 import io.quorate.spi.Watch;
 import java.util.ArrayList;
@@ -84,8 +85,11 @@ interface WatchTruthContract extends ContractWorld {
         for (int i = 0; i < 5; i++) {
             CompletableFuture<?> writing = writers.run(15);
             fixture().cut(watcher);
+            eventually(() -> watcher.state() == SessionState.SUSPENDED, "the session is suspended");
             await(writing);
             fixture().restore(watcher);
+            // Without this wait, the five cuts merge into one outage, which can outlast the session.
+            eventually(() -> watcher.state() == SessionState.CONNECTED, "the session is connected again");
         }
         long last = await(writers.finish());
         eventually(() -> view.revision() >= last, "the last commit is seen");
