@@ -72,7 +72,10 @@ final class BreakerWatch {
     private final EntryCleanup cleanup = new EntryCleanup(this);
     private final CompletableFuture<Void> firstBatch = new CompletableFuture<>();
 
-    /** Whether new breakers skip the wait for the first entries: one wait has failed, or the user called connect. */
+    /**
+     * Whether new breakers skip the wait for the first entries: a wait has failed or would be in vain, or the user
+     * called connect.
+     */
     private volatile boolean hasWaited;
 
     private volatile boolean isCurrent;
@@ -106,7 +109,12 @@ final class BreakerWatch {
 
     /** Lets a breaker follow its entries and the connection. Starts the watch, unless it runs. */
     void add(Sharing breaker) {
-        start();
+        try {
+            start();
+        } catch (SessionClosedException closing) {
+            // The client is waiting for its tasks, which may need a new breaker. Without a watch, it decides alone.
+            hasWaited = true;
+        }
         lock.run(() -> {
             breakers.computeIfAbsent(breaker.root(), first -> new ArrayList<>()).add(new WeakReference<>(breaker));
             breaker.sync();
@@ -126,7 +134,6 @@ final class BreakerWatch {
     }
 
     private void start() {
-        // A task that finishes while the client is closing can still get its breaker, but cannot start one.
         context.ensureNotClosing();
         lock.run(() -> {
             if (!isStarted) {

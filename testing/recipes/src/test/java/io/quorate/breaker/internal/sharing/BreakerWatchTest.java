@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The breakers of a client lose their watch or their session, and get another. */
 final class BreakerWatchTest extends BreakerModel {
@@ -98,6 +100,27 @@ final class BreakerWatchTest extends BreakerModel {
         assertThat(connected).isCompletedExceptionally();
         assertThat(CircuitBreaker.connectAsync(client)).isCompletedExceptionally();
         assertThatThrownBy(() -> CircuitBreaker.allOf(client)).isInstanceOf(SessionClosedException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void taskGetsANewBreakerWhileItsClientIsClosing(boolean hadAnother) {
+        Quorate client = open("a");
+        if (hadAnother) {
+            client.circuitBreaker("another");
+        }
+        CompletableFuture<String> task = new CompletableFuture<>();
+        client.lock("work").callAsync(Duration.ZERO, lease -> task);
+        settle();
+        CompletableFuture<Void> closed = client.closeAsync();
+        pass(1);
+
+        assertThat(client.circuitBreaker(NAME).call(() -> "paid")).isEqualTo("paid");
+
+        assertThat(closed).isNotDone();
+        task.complete("done");
+        await(closed);
+        assertThatThrownBy(() -> client.circuitBreaker("late")).isInstanceOf(SessionClosedException.class);
     }
 
     @Test
