@@ -61,11 +61,6 @@ final class Corrections {
         return next;
     }
 
-    /** Returns whether a record lacks a correction. */
-    boolean changes(JobRecord record) {
-        return !applyTo(record).equals(record);
-    }
-
     /**
      * Takes back a claim whose task has not begun. It has no effect if an operator has deleted the entry since. It
      * removes the run and restores the operator's request, or queues the due time again in the record's overdue list.

@@ -67,9 +67,9 @@ final class DueTimes {
         this.settings = settings;
     }
 
-    /** Notes that an instance has just decided about due times. */
-    void served(Instant now) {
-        servedAt = now;
+    /** Notes that a leader was up to date with its schedule at a time, by this instance's clock. */
+    void served(Instant time) {
+        servedAt = time;
     }
 
     /** Claims the run that is due at an instant, if there is one. */
@@ -164,6 +164,12 @@ final class DueTimes {
         Sweep sweep = new Sweep(schedule, next, runner, now);
         sweep.skipUnserved(settings.tolerance());
         if (next.pause().isEmpty()) {
+            // An outage can delay the claim. Due times before the task's start were missed, and did not overlap it.
+            if (settings.missedRuns() == MissedRuns.ALL) {
+                sweep.decide(ended.startedAt(), MAX_OVERDUE, MISSED);
+            } else if (!requested) {
+                sweep.decide(ended.startedAt(), 1, MISSED);
+            }
             // A run that was asked for at 01:59 must not cost the one of 02:00.
             sweep.decide(now, requested ? 1 : 0, "the run of " + ended.dueAt() + " was in progress");
         }
@@ -177,6 +183,11 @@ final class DueTimes {
                 .filter(each -> each.outcome() == Outcome.LOST && each.dueAt().equals(run.dueAt()))
                 .count();
         return settings.repeatLostRuns() && losses <= MAX_REPETITIONS ? next.withOverdueFirst(run.dueAt()) : next;
+    }
+
+    /** Returns a claimed run with the time at which its task starts. */
+    static Run startedAt(Run run, Instant time) {
+        return new Run(run.dueAt(), run.dueAt(), Outcome.RUNNING, run.instance(), run.token(), time, Duration.ZERO, "");
     }
 
     /** Returns a run in progress with its end. */

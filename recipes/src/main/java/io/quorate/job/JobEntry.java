@@ -61,9 +61,10 @@ final class JobEntry {
 
     /** Begins to watch the entry. Call it once, from any thread. {@code onChange} runs on the job's serial executor. */
     void follow(Runnable onChange) {
+        SeenEntry.Follower follower =
+                new SeenEntry.Follower(() -> context.ticker().nanos());
         // The client does not close a part, so a run can still be recorded while the client is closing.
-        Watcher<SeenEntry> started =
-                CachingWatcher.start(context.forParts(), "scheduled job", name, key, new SeenEntry.Follower());
+        Watcher<SeenEntry> started = CachingWatcher.start(context.forParts(), "scheduled job", name, key, follower);
         watcher = started;
         // Merge the notifications that arrive while the user's code blocks the executor.
         AtomicBoolean isPending = new AtomicBoolean();

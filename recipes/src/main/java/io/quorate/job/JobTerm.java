@@ -276,11 +276,12 @@ final class JobTerm {
 
     // ---- the run
 
-    private void begin(Decision decision, Run run) {
+    private void begin(Decision decision, Run claimed) {
         if (term.shouldStop()) {
             takeBack(decision);
             return;
         }
+        Run run = DueTimes.startedAt(claimed, nowOr(claimed.startedAt()));
         Duration late = Duration.between(run.dueAt(), run.startedAt());
         job.context()
                 .emit(new JobEvent.Started(QuorateListener.Event.familyOf(job.name()), run.dueAt(), run.token(), late));
@@ -339,7 +340,7 @@ final class JobTerm {
                 : "this instance stepped down, was evicted, or had an outage too long for its sessionTimeout";
     }
 
-    /** Returns the time, or another one if the user's clock fails. A run that has ended must be recorded. */
+    /** Returns the time, or another one if the user's clock fails. A claimed run must begin, and be recorded. */
     private Instant nowOr(Instant other) {
         try {
             return job.now();

@@ -6,6 +6,7 @@ import io.quorate.recipe.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 
@@ -28,8 +29,8 @@ final class Standby {
     private final BooleanSupplier isLeading;
     private final Timer timer;
 
-    /** The last seen value of a counter that rises when the watch reports a leader's claim or progress. */
-    private long advances;
+    /** The last value of {@link SeenEntry#servedNanos} that {@link DueTimes} has received. */
+    private OptionalLong servedNanos = OptionalLong.empty();
 
     /** Whether a write, or the pause after it, is in progress. */
     private boolean isBusy;
@@ -44,17 +45,14 @@ final class Standby {
     }
 
     /**
-     * Notes the time if the job has advanced since the last call. {@link DueTimes} uses it to distinguish a leader with
-     * a slow clock from an outage.
+     * Notes when a leader was last up to date, by the job's clock. {@link DueTimes} uses it to distinguish a leader
+     * with a slow clock from an outage.
      */
     void noteAdvances(Instant now) {
-        SeenEntry seen = job.entry().seen();
-        if (seen.advances() != advances) {
-            advances = seen.advances();
-            // Ignore an advance that a correction will undo: a late claim of this instance, whose task never ran.
-            if (seen.record().filter(job.corrections()::changes).isEmpty()) {
-                job.dueTimes().served(now);
-            }
+        OptionalLong seen = job.entry().seen().servedNanos();
+        if (seen.isPresent() && !seen.equals(servedNanos)) {
+            servedNanos = seen;
+            job.dueTimes().served(now.minusNanos(job.context().ticker().nanos() - seen.getAsLong()));
         }
     }
 

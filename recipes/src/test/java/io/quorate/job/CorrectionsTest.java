@@ -52,9 +52,9 @@ final class CorrectionsTest {
     @Test
     void skipOfTheSameTermIsNotTakenBack() {
         corrections.neverBegan(1, false);
+        JobRecord skipped = NEW_JOB.withRun(run(at(1, 0), Outcome.SKIPPED, 1));
 
-        assertThat(corrections.changes(NEW_JOB.withRun(run(at(1, 0), Outcome.SKIPPED, 1))))
-                .isFalse();
+        assertThat(corrections.applyTo(skipped)).isEqualTo(skipped);
     }
 
     @Test

@@ -9,14 +9,18 @@ import static io.quorate.job.JobSteps.instance;
 import static io.quorate.job.JobSteps.run;
 import static io.quorate.job.JobSteps.succeed;
 import static io.quorate.job.JobSteps.term;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.Run;
 import io.quorate.job.ScheduledJob.MissedRuns;
 import io.quorate.spi.WatchBatch;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +29,12 @@ final class JobWatchTest {
 
     private final DueTimes minutely = instance(EACH_MINUTE, MissedRuns.LATEST);
     private final JobRecord idle = minutely.claim(NEW_JOB, term(1), NOON).record();
-    private final SeenEntry.Follower follower = new SeenEntry.Follower();
+    private final JobRecord claimed = minutely.claim(idle, term(1), at(1, 0)).record();
+    private final Run longRun =
+            DueTimes.withOutcome(claimed.running().orElseThrow(), Outcome.SUCCEEDED, Duration.ofSeconds(90), "");
+    private final JobRecord ended = minutely.ended(claimed, longRun, false, term(1), at(2, 30));
+    private final AtomicLong nanos = new AtomicLong();
+    private final SeenEntry.Follower follower = new SeenEntry.Follower(nanos::get);
     private long revision;
 
     private WatchBatch batch(JobRecord record, boolean gap) {
@@ -34,22 +43,41 @@ final class JobWatchTest {
                 revision, revision == 1, gap, List.of(new WatchBatch.Change.Put(entry(record, revision))));
     }
 
-    private long advancesAfter(JobRecord record) {
-        return follower.apply(batch(record, false)).advances();
+    /** Reports a record at a time in seconds. */
+    private OptionalLong servedAfter(int second, JobRecord record) {
+        nanos.set(SECONDS.toNanos(second));
+        return follower.apply(batch(record, false)).servedNanos();
     }
 
     @Test
-    void onlyClaimsAndMovedCursorsCountAsAdvances() {
-        JobRecord requested = idle.withRequest(Optional.of(at(0, 10)));
-        JobRecord claimed = minutely.claim(requested, term(1), at(0, 10)).record();
-        JobRecord requestedAgain = claimed.withRequest(Optional.of(at(0, 20)));
-        JobRecord skipped = minutely.ended(claimed, run(at(0, 10), Outcome.SUCCEEDED, 1), true, term(1), at(2, 0));
+    void lateRecordOfARunCountsFromTheEndOfItsTask() {
+        assertThat(servedAfter(0, idle)).isEmpty();
+        assertThat(servedAfter(60, claimed)).isEmpty();
+        assertThat(servedAfter(900, ended)).hasValue(SECONDS.toNanos(150));
+        assertThat(servedAfter(910, ended.withRequest(Optional.of(at(15, 10))))).hasValue(SECONDS.toNanos(150));
+    }
 
-        assertThat(advancesAfter(idle)).isZero();
-        assertThat(advancesAfter(requested)).isZero();
-        assertThat(advancesAfter(claimed)).isOne();
-        assertThat(advancesAfter(requestedAgain)).isOne();
-        assertThat(advancesAfter(skipped)).isEqualTo(2);
+    @Test
+    void correctionOfARunCountsFromItsClaim() {
+        servedAfter(0, idle);
+        servedAfter(60, claimed);
+
+        assertThat(servedAfter(160, claimed.withRuns(List.of(longRun)))).hasValue(SECONDS.toNanos(60));
+    }
+
+    @Test
+    void runThatBeganBeforeTheWatchDoesNotCount() {
+        servedAfter(899, claimed);
+
+        assertThat(servedAfter(900, ended)).isEmpty();
+    }
+
+    @Test
+    void claimThatIsTakenBackDoesNotCount() {
+        servedAfter(150, ended);
+        servedAfter(900, minutely.claim(ended, term(2), at(3, 0)).record());
+
+        assertThat(servedAfter(901, ended)).isEmpty();
     }
 
     @Test
@@ -60,8 +88,8 @@ final class JobWatchTest {
                 .contains(idle);
 
         assertThat(follower.apply(batch(succeed(minutely, idle, 1, at(1, 0)), true))
-                        .advances())
-                .isZero();
+                        .servedNanos())
+                .isEmpty();
     }
 
     /** A watcher notifies its listeners whenever it gets another object. */

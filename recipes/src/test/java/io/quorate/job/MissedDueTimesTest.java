@@ -16,6 +16,7 @@ import io.quorate.job.DueTimes.Decision;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.Run;
 import io.quorate.job.ScheduledJob.MissedRuns;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,19 @@ final class MissedDueTimesTest {
 
         assertThat(claim.run().map(Run::dueAt)).contains(at(1, 30));
         assertThat(claim.record().overdue()).containsExactly(at(10, 0));
+    }
+
+    /** An outage delays the claim of minute 1 until 4:30. Only minute 5 passes during the run. */
+    @ParameterizedTest
+    @CsvSource({"ALL, 3", "LATEST, 1"})
+    void dueTimesDuringASlowClaimCountAsMissed(MissedRuns policy, int kept) {
+        DueTimes instance = instance(EACH_MINUTE, policy);
+        JobRecord claimed = instance.claim(NEW_JOB, term(1), at(1, 0)).record();
+        Run late = new Run(at(1, 0), at(1, 0), Outcome.SUCCEEDED, "a", 1, at(4, 30), Duration.ofMinutes(1), "");
+
+        JobRecord record = instance.ended(claimed, late, false, term(1), at(5, 30));
+
+        assertThat(record.overdue()).hasSize(kept).endsWith(at(4, 0));
     }
 
     @Test
