@@ -168,7 +168,8 @@ final class DueTimes {
             if (settings.missedRuns() == MissedRuns.ALL) {
                 sweep.decide(ended.startedAt(), MAX_OVERDUE, MISSED);
             } else if (!requested) {
-                sweep.decide(ended.startedAt(), 1, MISSED);
+                // On a slow backend, each claim would otherwise lengthen the backlog.
+                sweep.decide(ended.startedAt(), next.overdue().isEmpty() ? 1 : 0, MISSED);
             }
             // A run that was asked for at 01:59 must not cost the one of 02:00.
             sweep.decide(now, requested ? 1 : 0, "the run of " + ended.dueAt() + " was in progress");

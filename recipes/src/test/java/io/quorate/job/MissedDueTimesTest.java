@@ -63,6 +63,17 @@ final class MissedDueTimesTest {
     }
 
     @Test
+    void slowClaimDoesNotLengthenABacklog() {
+        JobRecord behind = JobRecord.beginningAt(at(2, 0)).withOverdue(List.of(at(1, 0), at(2, 0)));
+        JobRecord claimed = minutely.claim(behind, term(1), at(2, 30)).record();
+        Run late = new Run(at(1, 0), at(1, 0), Outcome.SUCCEEDED, "a", 1, at(3, 30), Duration.ZERO, "");
+
+        JobRecord record = minutely.ended(claimed, late, false, term(1), at(3, 30));
+
+        assertThat(record.overdue()).containsExactly(at(2, 0));
+    }
+
+    @Test
     void backlogDoesNotGrowBeyondAHundred() {
         DueTimes all = instance(EACH_MINUTE, MissedRuns.ALL);
         List<Instant> backlog =
