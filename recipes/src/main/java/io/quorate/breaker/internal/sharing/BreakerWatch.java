@@ -72,10 +72,7 @@ final class BreakerWatch {
     private final EntryCleanup cleanup = new EntryCleanup(this);
     private final CompletableFuture<Void> firstBatch = new CompletableFuture<>();
 
-    /**
-     * Whether new breakers skip the wait for the first entries: a wait has failed or would be in vain, or the user
-     * called connect.
-     */
+    /** Whether new breakers skip the wait for the first entries: one wait has failed, or the user called connect. */
     private volatile boolean hasWaited;
 
     private volatile boolean isCurrent;
@@ -112,8 +109,8 @@ final class BreakerWatch {
         try {
             start();
         } catch (SessionClosedException closing) {
-            // The client is waiting for its tasks, which may need a new breaker. Without a watch, it decides alone.
-            hasWaited = true;
+            // The client is waiting for its tasks, which may need a new breaker. That breaker must obey overrides.
+            lock.run(sessions::connect);
         }
         lock.run(() -> {
             breakers.computeIfAbsent(breaker.root(), first -> new ArrayList<>()).add(new WeakReference<>(breaker));

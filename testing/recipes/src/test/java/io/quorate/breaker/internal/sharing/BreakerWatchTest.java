@@ -105,6 +105,7 @@ final class BreakerWatchTest extends BreakerModel {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void taskGetsANewBreakerWhileItsClientIsClosing(boolean hadAnother) {
+        await(open("operator").circuitBreaker("overridden").overrideAsync(REPAIR));
         Quorate client = open("a");
         if (hadAnother) {
             client.circuitBreaker("another");
@@ -115,6 +116,7 @@ final class BreakerWatchTest extends BreakerModel {
         CompletableFuture<Void> closed = client.closeAsync();
         pass(1);
 
+        assertThat(client.circuitBreaker("overridden").state()).isEqualTo(State.OPEN);
         assertThat(client.circuitBreaker(NAME).call(() -> "paid")).isEqualTo("paid");
 
         assertThat(closed).isNotDone();
