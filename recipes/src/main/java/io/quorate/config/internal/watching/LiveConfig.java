@@ -115,7 +115,10 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
         return watcher;
     }
 
-    /** Waits until the backend's first state is adopted, refused or missing, at most for the operation timeout. */
+    /**
+     * Waits until the backend's first state is adopted, refused or missing, at most for the operation timeout. A
+     * watcher that has defaults stops waiting when an attempt to connect has failed.
+     */
     public void awaitFirstAnswer() throws InterruptedException {
         try {
             context().await(context().operationTimeout(), selector.firstDecision()::copy, CancellationException::new);
@@ -232,7 +235,14 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
 
     @Override
     protected void onUnavailable() {
-        runUnlessClosed(this::fallBack);
+        boolean hasNeverConnected = store == null;
+        runUnlessClosed(() -> {
+            fallBack();
+            // Without defaults, the caller has no value to start with, so it keeps waiting for the next attempts.
+            if (hasNeverConnected && defaults.isPresent()) {
+                selector.firstDecision().complete(false);
+            }
+        });
     }
 
     private void runUnlessClosed(Runnable task) {
