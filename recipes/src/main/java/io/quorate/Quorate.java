@@ -248,8 +248,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
     /**
      * Starts a job that runs once for each due time in the whole cluster, with default options. Returns at once. Call
-     * it on every instance: all jobs of the same name on the same backend and namespace take turns, until they or their
-     * clients are closed. {@link ScheduledJob#builder} has the options, and builds a job that you start later.
+     * it on every instance: all jobs of the same name on the same backend and namespace share the runs, until they or
+     * their clients are closed. {@link ScheduledJob#builder} has the options, and builds a job that you start later.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -334,8 +334,9 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * configuration neither delays nor fails this call, so you can watch first and publish afterwards.
      *
      * <p>If the backend does not answer within the operation timeout, this method returns a watcher that keeps trying.
-     * Use {@link ConfigWatcher#await(Duration)} to insist on a value. {@link ConfigWatcher#builder} never waits, and
-     * has further settings.
+     * If the record has defaults for all its components, the wait also ends as soon as an attempt to connect has
+     * failed. Use {@link ConfigWatcher#await(Duration)} to insist on a value. {@link ConfigWatcher#builder} never
+     * waits, and has further settings.
      *
      * @param type the record that the keys are {@linkplain io.quorate.config.ConfigCodec#ofRecord decoded} to
      * @throws IllegalArgumentException if the type is no such record; a Kotlin data class needs a codec for Jackson

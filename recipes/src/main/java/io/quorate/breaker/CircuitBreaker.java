@@ -157,7 +157,8 @@ public interface CircuitBreaker {
      * {@link CompletionStage}, it counts when that stage completes. {@link #callAsync} also reports a rejection through
      * the future.
      *
-     * @return the result of the call
+     * @return the result of the call. For a plain {@link CompletableFuture}, this is a second future, and completing
+     *     either of the two completes the other
      * @throws CircuitBreakerOpenException if the breaker rejects the call, which is then not made
      * @throws E if the call throws it
      */

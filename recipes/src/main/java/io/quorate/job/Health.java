@@ -26,6 +26,8 @@ final class Health {
     /** If the leadership comes back so soon and without a run, no other instance wants it. */
     private static final Duration ALONE_WITHIN = Duration.ofMinutes(1);
 
+    private static final Duration CLOCK_WARNING_INTERVAL = Duration.ofMinutes(10);
+
     private volatile @Nullable Throwable lastFailure;
 
     /** Why the backend refuses this instance's write. It is only reported, and has no effect on yielding. */
@@ -41,6 +43,7 @@ final class Health {
     private long yieldedAfter;
 
     private long yieldedAtNanos;
+    private @Nullable Long warnedOfClockAtNanos;
 
     void succeeded() {
         lastFailure = null;
@@ -84,6 +87,17 @@ final class Health {
         }
         yieldedAfter = latest;
         yieldedAtNanos = nowNanos;
+        return true;
+    }
+
+    /**
+     * Returns whether it is time to log that this instance's clock is behind. If so, it counts the warning as logged.
+     */
+    boolean shouldWarnOfClock(long nowNanos) {
+        if (warnedOfClockAtNanos != null && nowNanos - warnedOfClockAtNanos < CLOCK_WARNING_INTERVAL.toNanos()) {
+            return false;
+        }
+        warnedOfClockAtNanos = nowNanos;
         return true;
     }
 

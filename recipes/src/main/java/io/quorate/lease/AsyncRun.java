@@ -10,12 +10,15 @@ import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RunningTasks;
+import io.quorate.recipe.StoppableWork;
+import io.quorate.recipe.StoppableWork.Reason;
 import io.quorate.recipe.UserCode;
+import io.quorate.recipe.WrapperFuture;
 import io.quorate.spi.kit.Blocking;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,13 +37,20 @@ public final class AsyncRun<T extends @Nullable Object> {
     private final RecipeContext context;
     private final Lease lease;
     private final Supplier<CompletableFuture<Void>> release;
-    private final CompletableFuture<T> result;
+    private final WrapperFuture<T> result;
+
+    /** Completes when the task has returned its stage. */
+    private final CompletableFuture<StoppableWork> work = new CompletableFuture<>();
+
+    /** Completes when the task has ended, or will never begin. */
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
     /**
-     * Delays the release while the task's stage is being cancelled because the caller has given up. The stage's
-     * {@code cancel} may complete it before it stops the work, and the next holder must not begin until then.
+     * Delays the release while the task's stage is being cancelled. The stage's {@code cancel} may complete it before
+     * it stops the work, and the next holder must not begin until then.
      */
-    private volatile CompletableFuture<Boolean> cancellation = CompletableFuture.completedFuture(true);
+    private final AtomicReference<CompletableFuture<?>> cancellations =
+            new AtomicReference<>(CompletableFuture.completedFuture(true));
 
     /** Completes when a closing client asks the task to stop, with the failure that replaces a cancellation. */
     private final CompletableFuture<OwnershipLostException> closing = new CompletableFuture<>();
@@ -62,7 +72,7 @@ public final class AsyncRun<T extends @Nullable Object> {
         this.context = requireNonNull(context, "context");
         this.lease = requireNonNull(lease, "lease");
         this.release = requireNonNull(release, "release");
-        this.result = requireNonNull(result, "result");
+        this.result = WrapperFuture.of(requireNonNull(result, "result"));
     }
 
     /** Begins the task on the callback executor. Call it once. */
@@ -83,8 +93,9 @@ public final class AsyncRun<T extends @Nullable Object> {
     }
 
     private void begin(Supplier<? extends CompletionStage<T>> task) {
-        if (result.isDone()) {
+        if (!result.wrap(new NestedRun()) || result.isDone()) {
             var unused = release.get();
+            ended.complete(true);
             return;
         }
         CompletionStage<T> stage;
@@ -95,29 +106,43 @@ public final class AsyncRun<T extends @Nullable Object> {
             end(null, UserCode.readable(e));
             return;
         }
-        Runnable stop = stopperOf(stage, lease);
+        StoppableWork begun = StoppableWork.behind(stage);
         CompletableFuture<Subscription> loss = new CompletableFuture<>();
         UserCode.<T>stage(() -> stage).whenComplete((value, failure) -> {
             loss.thenAccept(Subscription::close);
-            cancellation.thenRun(() -> end(value, failure == null ? null : Failures.cause(failure)));
+            requireNonNull(cancellations.get())
+                    .thenRun(() -> end(value, failure == null ? null : Failures.cause(failure)));
         });
-        loss.complete(lease.onLost(cause -> failIfLost(stop)));
+        work.complete(begun);
+        loss.complete(lease.onLost(cause -> failIfLost()));
         // A client that was closed during the call of the task runs no more callbacks.
-        failIfLost(stop);
-        CompletableFuture.anyOf(result, closing).whenComplete((value, failure) -> {
-            cancellation = new CompletableFuture<>();
-            stop.run();
+        failIfLost();
+        result.onCompletion((value, failure) -> stop());
+        closing.thenRun(this::stop);
+    }
+
+    private void stop() {
+        if (!ended.isDone()) {
+            stop(reasonToStop(lease));
+        }
+    }
+
+    private void stop(Reason reason) {
+        work.thenAccept(begun -> {
+            CompletableFuture<Boolean> cancellation = new CompletableFuture<>();
+            cancellations.updateAndGet(earlier -> CompletableFuture.allOf(earlier, cancellation));
+            begun.stop(reason);
             cancellation.complete(true);
         });
     }
 
-    private void failIfLost(Runnable stop) {
+    private void failIfLost() {
         OwnershipLostException lost = lossOf(lease, null);
         if (lost != null) {
-            stop.run();
+            stop();
             result.completeExceptionally(lost);
             ForwardingLease.whenVacated(lease).thenRun(() -> {
-                CallbackExecutor.complete(context.callbackExecutor()::executeNow, stop);
+                CallbackExecutor.complete(context.callbackExecutor()::executeNow, this::stop);
                 running.close();
             });
         }
@@ -132,6 +157,7 @@ public final class AsyncRun<T extends @Nullable Object> {
         boolean isConnected = lease.state() == Lease.State.HELD;
         CompletableFuture<Void> released = release.get().copy();
         running.close();
+        ended.complete(true);
         released.whenComplete((done, never) -> CallbackExecutor.complete(
                 context.callbackExecutor()::executeNow, () -> complete(value, lost == null ? failure : lost)));
         if (isConnected && !released.isDone()) {
@@ -155,49 +181,18 @@ public final class AsyncRun<T extends @Nullable Object> {
      * clients out. A plain {@link CompletableFuture} would only appear to have ended, and the next holder would work
      * beside it. The action never throws, and may run several times.
      *
-     * <p>Call this method before you add a dependent to the stage. A future that has one already may stop its work
-     * through it, as Kotlin's {@code future { }} does. That is only a guess, so the action cancels such a future only
-     * when the lease is lost.
+     * <p>Call this method before you add a dependent to the stage. {@link Reason} says which stages are cancelled when.
      */
     public static Runnable stopperOf(CompletionStage<?> stage, Lease lease) {
-        if (!(stage instanceof Future<?> future)) {
-            return () -> {};
-        }
-        boolean hadDependent = hasDependent(future);
-        return () -> {
-            try {
-                if (!future.isDone()
-                        && (hasOwnCancel(future)
-                                || isVacated(lease)
-                                || (hadDependent && lease.state() == Lease.State.LOST))) {
-                    future.cancel(true);
-                }
-            } catch (Throwable e) {
-                log.debug("The task under {} cannot be cancelled, and runs to its end", lease, e);
-            }
-        };
+        StoppableWork work = StoppableWork.behind(stage);
+        return () -> work.stop(reasonToStop(lease));
     }
 
-    private static boolean hasDependent(Future<?> future) {
-        try {
-            return future instanceof CompletableFuture<?> completable && completable.getNumberOfDependents() > 0;
-        } catch (RuntimeException e) {
-            // A minimal stage refuses the question, and a cancellation too.
-            return false;
+    private static Reason reasonToStop(Lease lease) {
+        if (lease.remaining().isZero() && ForwardingLease.whenVacated(lease).isDone()) {
+            return Reason.LOCK_GONE;
         }
-    }
-
-    private static boolean isVacated(Lease lease) {
-        return lease.remaining().isZero() && ForwardingLease.whenVacated(lease).isDone();
-    }
-
-    private static boolean hasOwnCancel(Future<?> future) {
-        try {
-            return future.getClass().getMethod("cancel", boolean.class).getDeclaringClass() != CompletableFuture.class;
-        } catch (NoSuchMethodException | LinkageError e) {
-            // A native image may hide the method.
-            return future.getClass() != CompletableFuture.class;
-        }
+        return lease.state() == Lease.State.LOST ? Reason.LEASE_LOST : Reason.UNWANTED;
     }
 
     /** Returns the exception for a lost lease, with the task's failure as a suppressed one. A release is no loss. */
@@ -212,6 +207,24 @@ public final class AsyncRun<T extends @Nullable Object> {
                 lost.addSuppressed(failure);
             }
             return lost;
+        }
+    }
+
+    /** This run, as a surrounding lock or election sees it if its task returns the result of this run. */
+    private final class NestedRun implements StoppableWork {
+
+        @Override
+        public void stop(Reason reason) {
+            // Even if the surrounding lock is gone, other clients may still wait for this one.
+            AsyncRun.this.stop(reason == Reason.LOCK_GONE ? Reason.LEASE_LOST : reason);
+        }
+
+        @Override
+        public CompletableFuture<?> remainingWork() {
+            // A caller that has completed the result itself, as by a timeout, no longer wants to wait for the task.
+            boolean isLost = result.handle((value, failure) -> failure instanceof OwnershipLostException)
+                    .getNow(false);
+            return isLost ? ended : CompletableFuture.completedFuture(true);
         }
     }
 }

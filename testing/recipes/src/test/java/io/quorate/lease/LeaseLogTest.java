@@ -16,6 +16,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -55,6 +56,24 @@ final class LeaseLogTest extends ModelClients {
                 .contains("Lost lock 'expired' under token " + lost.token(), "Session " + session.id() + " has expired")
                 .containsOnlyOnce("has expired")
                 .doesNotContain("'released'", "'closed'");
+    }
+
+    @Test
+    void clockThatIsBehindIsLoggedEveryTenMinutes() {
+        for (Duration offset : List.of(Duration.ZERO, Duration.ofHours(-1))) {
+            Quorate client = open("a" + offset.toHours());
+            ScheduledJob.builder("report", Schedule.every(MINUTE))
+                    .clock(InstantSource.offset(client.context().clock(), offset))
+                    .asyncTask(CompletableFuture::completedFuture)
+                    .build(client)
+                    .start();
+        }
+
+        time().advance(Duration.ofHours(1));
+
+        assertThat(log.toString(StandardCharsets.UTF_8).lines())
+                .filteredOn(line -> line.contains("Compare the clocks"))
+                .hasSize(6);
     }
 
     @Test

@@ -71,6 +71,12 @@ public abstract class HoldEndContract extends RecipeContract {
         RUN_ASYNC,
         /** Stops when a dependent of its future sees a cancellation, as Kotlin's {@code future { }} does. */
         COROUTINE,
+        /** In this way and the next four, the task returns the future of another recipe, which runs the work. */
+        ASYNC_IN_BREAKER,
+        ASYNC_IN_BLOCKING_BREAKER,
+        ASYNC_IN_SECOND_LOCK,
+        COROUTINE_IN_BREAKER,
+        COROUTINE_IN_SECOND_LOCK,
         ACQUIRE,
         JAVA_LOCK,
         WRITE_LOCK,
@@ -87,6 +93,15 @@ public abstract class HoldEndContract extends RecipeContract {
         ASYNC_ELECTION,
         JOB,
         SHARD;
+
+        boolean obeysAtOnce() {
+            return Set.of(COROUTINE, COROUTINE_IN_BREAKER, COROUTINE_IN_SECOND_LOCK, PROMPT_ELECTION)
+                    .contains(this);
+        }
+
+        boolean usesCallAsync() {
+            return EnumSet.range(RUN_ASYNC, COROUTINE_IN_SECOND_LOCK).contains(this);
+        }
 
         boolean closesOnlyIfHeld() {
             return EnumSet.range(LOCK_CLOSED_IF_HELD, MULTI_LOCK_CLOSED_IF_HELD).contains(this);
@@ -109,9 +124,7 @@ public abstract class HoldEndContract extends RecipeContract {
 
         /** A closing client lets these tasks finish without a signal. The lock guide lists the same exceptions. */
         boolean signals(Way way) {
-            return this != CLOSED_CLIENT
-                    || !Set.of(Way.RUN_ASYNC, Way.COROUTINE, Way.JAVA_LOCK, Way.JOB)
-                            .contains(way);
+            return this != CLOSED_CLIENT || !(way.usesCallAsync() || way == Way.JAVA_LOCK || way == Way.JOB);
         }
 
         LossCause causeFor(Way way) {
@@ -281,8 +294,22 @@ public abstract class HoldEndContract extends RecipeContract {
             LeaderElection.Builder election = LeaderElection.builder(name).closeTimeout(closeTimeout);
             switch (way) {
                 case RUN -> run(client.lock(name));
-                case RUN_ASYNC -> client.lock(name).callAsync(held -> workAsync(held, () -> !held.isHeld()));
+                case RUN_ASYNC -> client.lock(name).callAsync(this::workWhileHeld);
                 case COROUTINE -> client.lock(name).callAsync(this::workUntilCancelled);
+                case ASYNC_IN_BREAKER ->
+                    client.lock(name)
+                            .callAsync(held -> client.circuitBreaker(name).callAsync(() -> workWhileHeld(held)));
+                case ASYNC_IN_BLOCKING_BREAKER ->
+                    client.lock(name)
+                            .callAsync(held -> client.circuitBreaker(name).call(() -> workWhileHeld(held)));
+                case ASYNC_IN_SECOND_LOCK ->
+                    client.lock(name).callAsync(held -> secondLock(client).callAsync(inner -> workWhileHeld(held)));
+                case COROUTINE_IN_BREAKER ->
+                    client.lock(name)
+                            .callAsync(held -> client.circuitBreaker(name).callAsync(() -> workUntilCancelled(held)));
+                case COROUTINE_IN_SECOND_LOCK ->
+                    client.lock(name)
+                            .callAsync(held -> secondLock(client).callAsync(inner -> workUntilCancelled(held)));
                 case ACQUIRE -> acquire(client.lock(name));
                 case JAVA_LOCK ->
                     threads.submit(() -> workUnder(client.lock(name).asJavaLock()));
@@ -310,6 +337,11 @@ public abstract class HoldEndContract extends RecipeContract {
                             .closeTimeout(closeTimeout)
                             .build(client));
             }
+        }
+
+        /** Each client has its own second lock, so that only the first one keeps their tasks apart. */
+        private Acquirable<?> secondLock(Quorate client) {
+            return client.lock(way + (client.equals(holder) ? "-of-holder" : "-of-rival"));
         }
 
         private void start(CompetingRecipe recipe) {
@@ -373,6 +405,10 @@ public abstract class HoldEndContract extends RecipeContract {
             return future;
         }
 
+        private CompletableFuture<Void> workWhileHeld(Lease held) {
+            return workAsync(held, () -> !held.isHeld());
+        }
+
         private CompletableFuture<Void> workAsync(Lease held, BooleanSupplier signal) {
             return CompletableFuture.runAsync(() -> work(held, signal), threads);
         }
@@ -393,7 +429,7 @@ public abstract class HoldEndContract extends RecipeContract {
                 held.onLost(cause -> causeOfCallback = cause);
             }
             isWorking = true;
-            boolean obeys = end == End.CUT_OFF || way == Way.COROUTINE || way == Way.PROMPT_ELECTION;
+            boolean obeys = end == End.CUT_OFF || way.obeysAtOnce();
             while (!mayEnd && !(obeys && isTold)) {
                 RealTime.sleep(Duration.ofMillis(20), "paces the task");
                 if (signal.getAsBoolean()) {

@@ -75,7 +75,7 @@ public final class JobCommand extends Subcommand.Group {
 
     @Command(
             description =
-                    "Shows when a job runs next, or why it does not, the instances that take turns in running it, and its latest runs.")
+                    "Shows when a job runs next, or why it does not, the instances that run it, and its latest runs.")
     int show(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             JobSnapshot job = existing(quorate, quorate.job(name));

@@ -6,6 +6,7 @@ import io.quorate.Subscription;
 import io.quorate.lease.AsyncRun;
 import io.quorate.lease.Lease;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.WrapperFuture;
 import io.quorate.spring.LeaderOnly;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,7 @@ record AsyncLeaderOnly(LeaderOnlyWork leader, Supplier<Quorate> client) implemen
             AsyncCall call, MethodInvocation invocation, Executor callerContext) {
         call.refuseTransaction(call.inReactiveTransaction());
         RecipeContext context = client.get().context();
-        CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+        CompletableFuture<@Nullable Object> result = new WrapperFuture<>();
         List<Lease> held = Stream.concat(
                         call.current().all().stream(), call.outer().stream().map(AsyncWork::lease))
                 .toList();

@@ -10,7 +10,9 @@ import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeRoots;
+import io.quorate.recipe.StoppableWork;
 import io.quorate.recipe.UserCode;
+import io.quorate.recipe.WrapperFuture;
 import io.quorate.spring.Locked;
 import java.time.Duration;
 import java.util.Objects;
@@ -36,7 +38,7 @@ final class AsyncLockCall {
     private final AsyncCall call;
     private final MethodInvocation invocation;
     private final Executor callerContext;
-    private final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+    private final WrapperFuture<@Nullable Object> result = new WrapperFuture<>();
 
     /** Distinguishes the busy lock of this call from a busy lock inside the method. */
     private volatile boolean hasBegun;
@@ -100,7 +102,8 @@ final class AsyncLockCall {
 
     /** Cancels a step when the call ends, for example because the caller has cancelled it. */
     private <T extends @Nullable Object> CompletableFuture<T> endingWithCall(CompletableFuture<T> step) {
-        result.whenComplete((value, failure) -> step.cancel(false));
+        result.wrap(StoppableWork.behind(step));
+        result.onCompletion((value, failure) -> step.cancel(false));
         return step;
     }
 

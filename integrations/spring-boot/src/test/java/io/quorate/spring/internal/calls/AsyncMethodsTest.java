@@ -241,6 +241,31 @@ public final class AsyncMethodsTest {
     }
 
     @Test
+    void surroundingLockStopsTheWorkOfAnAnnotatedMethod() throws InterruptedException {
+        eventually(() -> {
+            AtomicBoolean leads = new AtomicBoolean();
+            orders.lead(() -> Mono.fromRunnable(() -> leads.set(true))).block(LIMIT);
+            return leads.get();
+        });
+        cancelSurroundingLock(orders::future);
+        cancelSurroundingLock(orders::leadWithFuture);
+        cancelSurroundingLock(
+                work -> orders.future(() -> quorate.circuitBreaker("bank").callAsync(work)));
+    }
+
+    private void cancelSurroundingLock(Function<Supplier<CompletableFuture<Void>>, CompletableFuture<Void>> method)
+            throws InterruptedException {
+        CompletableFuture<Void> work = Mono.<Void>never().toFuture();
+        CompletableFuture<Void> call = quorate.lock("outer").callAsync(lease -> method.apply(() -> work));
+        awaitSubscriber(work);
+
+        call.cancel(true);
+
+        quorate.lock("outer").acquire(LIMIT).close();
+        assertThat(work).isCancelled();
+    }
+
+    @Test
     void cancelledFutureKeepsTheLockUntilItsWorkEnds() throws InterruptedException {
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<String> call = orders.future(() -> work);
