@@ -371,7 +371,8 @@ final class ExchangeSession implements Session {
         lifecycle.publish(SessionState.CONNECTED);
         backlog.deliver(reply, gap);
         if (reply.postponed()) {
-            retry(exchange, Collections.min(List.of(retryDelay, LONGEST_POSTPONEMENT)));
+            // The delay that has grown during an outage does not apply to a store that answers again.
+            retry(exchange, gap ? FIRST_RETRY_DELAY : Collections.min(List.of(retryDelay, LONGEST_POSTPONEMENT)));
             return;
         }
         // After the operations that the listeners have just issued, so that these share one exchange.

@@ -13,13 +13,16 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -33,9 +36,10 @@ final class ExchangeBackendTest {
             Capabilities.DEFAULT_MAX_VALUE_BYTES, Capabilities.DEFAULT_MAX_COMMIT_SIZE, Duration.ofSeconds(1), LIMIT);
 
     private final Store store = new Store();
+    private final AtomicLong nanos = new AtomicLong();
 
     @AutoClose
-    private final ExchangeBackend backend = new ExchangeBackend(LIMITS, LIMIT, Ticker.system()) {
+    private final ExchangeBackend backend = new ExchangeBackend(LIMITS, LIMIT, nanos::get) {
         @Override
         protected StoreConnection connect(SessionOptions options, Runnable onNews) {
             return store;
@@ -94,9 +98,36 @@ final class ExchangeBackendTest {
                 .withCauseInstanceOf(BackendUnavailableException.class);
     }
 
-    /** Answers each read with the same entries. */
+    @Test
+    void reconnectionResetsTheRetryDelay() {
+        Session session = backend.open(OPTIONS).join();
+        store.plannedReplies.add(() -> {
+            throw new IllegalStateException("planned");
+        });
+        store.plannedReplies.add(() -> Exchange.Reply.postponed(1, Map.of()));
+        CompletableFuture<?> read = session.get(KEY, Read.LATEST);
+
+        awaitState(session, SessionState.SUSPENDED);
+        nanos.addAndGet(Duration.ofMillis(20).toNanos());
+        awaitState(session, SessionState.CONNECTED);
+        nanos.addAndGet(Duration.ofMillis(20).toNanos());
+
+        assertThat(read).succeedsWithin(LIMIT);
+    }
+
+    /** Reads the state on the event loop, so that the task which changed it has also scheduled its retry. */
+    private static void awaitState(Session session, SessionState state) {
+        while (CompletableFuture.supplyAsync(session::state, session.eventLoop()::execute)
+                        .join()
+                != state) {
+            Thread.onSpinWait();
+        }
+    }
+
+    /** Gives the planned replies first, and then answers each read with the same entries. */
     private static final class Store implements StoreConnection {
         final CompletableFuture<Void> closed = new CompletableFuture<>();
+        final Queue<Supplier<Exchange.Reply>> plannedReplies = new ConcurrentLinkedQueue<>();
         volatile List<Entry> entries = List.of();
         volatile boolean hasEnded;
 
@@ -107,6 +138,9 @@ final class ExchangeBackendTest {
 
         @Override
         public Exchange.Reply exchange(Exchange exchange) {
+            if (!plannedReplies.isEmpty()) {
+                return plannedReplies.remove().get();
+            }
             return new Exchange.Reply(
                     1, List.of(), Collections.nCopies(exchange.reads().size(), entries), Map.of());
         }
