@@ -21,7 +21,9 @@
  *   - Replication and stamps are as in lease-postgres-failover.pml.
  *
  * Left out
- *   Clock drift, for which lease-postgres-expiry.pml shows the allowance, and restored backups.
+ *   Clock drift, for which lease-postgres-expiry.pml shows the allowance, and restored backups. Also outdated calls,
+ *   after which a client with lost stamps passes the check of the caller. If the clocks of the servers are in sync,
+ *   those stamps lie below the epoch's, so they end no quarantine.
  */
 
 #ifndef FAILOVERS

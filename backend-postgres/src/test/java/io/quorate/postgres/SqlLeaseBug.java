@@ -71,8 +71,19 @@ enum SqlLeaseBug {
     READ_IGNORES_A_LOST_STAMP(
             ExchangesSqlTest.class,
             "expiredSessionNeitherWritesNorRenewsNorReads",
-            "and stamp >= p_stamp order by",
-            "order by"),
+            "and stamp >= p_stamp and not lost_stamps",
+            "and not lost_stamps"),
+    LOST_STAMPS_ARE_NOT_RECORDED(
+            ExchangesSqlTest.class, "outdatedCallHidesNoLostStamp", "greatest(stamp, v_head.epoch_stamp)", "stamp"),
+    READ_IGNORES_THE_RECORDED_STAMPS(
+            ExchangesSqlTest.class, "outdatedCallHidesNoLostStamp", "and not lost_stamps @> p_stamp", ""),
+    NEW_EPOCH_FORGETS_LOST_STAMPS(
+            ExchangesSqlTest.class,
+            "lostStampStaysLostAfterAnotherFailover",
+            "lost_stamps = lost_stamps +",
+            "lost_stamps = case when stamp < v_head.epoch_stamp then '{}' else lost_stamps end +"),
+    WRITE_ACCEPTS_AN_EARLIER_EPOCH(
+            ExchangesSqlTest.class, "outdatedCallHidesNoLostStamp", "and p_stamp >= epoch_stamp", ""),
     REMOVAL_IGNORES_THE_QUARANTINE(
             MaintenanceSqlTest.class,
             "quarantineKeepsTheEntriesOfAnEndedSession",

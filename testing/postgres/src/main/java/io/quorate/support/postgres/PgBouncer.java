@@ -1,21 +1,29 @@
 package io.quorate.support.postgres;
 
 import io.quorate.support.FreePorts;
+import io.quorate.support.RealTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** An installed PgBouncer in transaction mode, in front of a server. */
 public final class PgBouncer implements AutoCloseable {
 
     private final Path directory = Programs.newDirectory();
+    private final Path log = directory.resolve("log");
     private final int port;
     private final Process process;
 
     /** Starts the pooler. It accepts the ordinary role of the server. */
     public PgBouncer(PostgresServer server) {
+        this(server.port());
+    }
+
+    /** Starts the pooler in front of a port on 127.0.0.1, such as that of a proxy which follows a failover. */
+    public PgBouncer(int serverPort) {
         Path settings = directory.resolve("pgbouncer.ini");
         try {
             port = FreePorts.find(1).get(0);
@@ -25,7 +33,7 @@ public final class PgBouncer implements AutoCloseable {
                     String.join(
                             "\n",
                             "[databases]",
-                            "* = host=127.0.0.1 port=" + server.port(),
+                            "* = host=127.0.0.1 port=" + serverPort,
                             "[pgbouncer]",
                             "listen_addr = 127.0.0.1",
                             "listen_port = " + port,
@@ -43,7 +51,6 @@ public final class PgBouncer implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Path log = directory.resolve("log");
         process = Programs.start(
                 Programs.unprivileged(Programs.find("pgbouncer").orElseThrow().toString(), settings.toString()), log);
         Programs.awaitConnection(process, dataSource(), log);
@@ -62,6 +69,29 @@ public final class PgBouncer implements AutoCloseable {
     /** Returns a data source with the driver's defaults, which leads through the pooler. */
     public PGSimpleDataSource dataSource() {
         return PostgresServer.dataSource(port, PostgresServer.DATABASE, PostgresServer.USER);
+    }
+
+    /** Holds back the requests of all further transactions. */
+    public void pause() {
+        signal("USR1");
+    }
+
+    /** Passes on the requests that were held back, and all further ones. */
+    public void resume() {
+        signal("USR2");
+    }
+
+    /** Returns when the pooler has logged the signal. The JDBC driver cannot connect to its console. */
+    private void signal(String name) {
+        try {
+            int logged = Files.readString(log).length();
+            Programs.signal(process.toHandle(), name);
+            while (!Files.readString(log).substring(logged).contains("got SIG" + name)) {
+                RealTime.sleep(Duration.ofMillis(10), "polls the log");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

@@ -176,9 +176,13 @@ final class Programs {
     /** Sends a signal such as {@code INT} to a process, and waits for its end. */
     static void end(ProcessHandle process, String signal) {
         if (process.isAlive()) {
-            run(List.of("sh", "-c", "kill -" + signal + " " + process.pid() + " || true"));
+            signal(process, signal);
             process.onExit().join();
         }
+    }
+
+    static void signal(ProcessHandle process, String signal) {
+        run(List.of("sh", "-c", "kill -" + signal + " " + process.pid() + " || true"));
     }
 
     private static void quit(ProcessHandle process) {
