@@ -7,12 +7,14 @@
  * Properties
  *   keepsCommitted   No committed record is lost or changed: each new leader has all of them, and no member applies
  *                    another record at the index of one.
+ *   isOnMajority     A majority of the disks has the last committed record. It is checked with -DCHECK_DISKS, and
+ *                    shows a loss without the further leader that keepsCommitted needs.
  *   isReadFresh      The index of a confirmed read covers each write that was committed before the read began.
  *
  * Bounds
  *   There are three members, EPOCHS leaders, and WRITES client writes in total. Each leader also logs a NEWLEADER
  *   record. The number of crashes and broken connections has no limit. With -DREADS, one read at a time is in progress,
- *   which is enough because reads change no log. -DFIVE_MEMBERS only serves to find a counterexample.
+ *   which is enough because reads change no log. With -DFIVE_MEMBERS there are five members.
  *
  * Assumptions
  *   A disk keeps the records that it has reported as durable. A connection delivers messages in order, or closes.
@@ -30,7 +32,7 @@
  *   - A follower acknowledges as soon as the NEWLEADER record is durable, and applies without waiting for UPTODATE.
  *     The code does both at the same time or later.
  *   - Followers keep no commit index, so they never halt to protect a committed record. Halting only removes steps.
- *   - All members begin alike, so member 0 is the first leader and member 1 supports it.
+ *   - All members begin alike, so member 0 is the first leader, and the members with the next numbers support it.
  *
  * Left out
  *   Snapshots, the files of the log and their recovery, hash collisions, sessions, and the wait of a reader until its
@@ -86,7 +88,7 @@ byte readEpoch;         /* the epoch whose leader has a read in progress, or 0 *
 /* Only the properties read these variables. */
 Log committed;
 bool readMissesWrite;
-bool keepsCommitted = true, isReadFresh = true, neverReached = true;
+bool keepsCommitted = true, isOnMajority = true, isReadFresh = true, neverReached = true;
 
 /* These variables have a meaning only within one step. */
 hidden byte at, common, matches, applied;
@@ -230,7 +232,9 @@ inline follow(leader) {
         role[me] == LOOKING && role[leader] == LEADING && accepts(epoch[leader]) ->
         role[me] = FOLLOWING;
         epoch[me] = epoch[leader];
+#ifndef NO_PROMISE_OF_LATE_FOLLOWER
         promised[me] = max(promised[me], epoch[me]);
+#endif
         findCommonPoint();
 #ifdef REACH_TRUNCATED_LOG
         reach(common > 0 && common < myLog.last);
@@ -485,3 +489,14 @@ active [MEMBERS] proctype Member() {
 #endif
     od
 }
+
+#ifdef CHECK_DISKS
+#define storesLastCommitted(member) \
+    (onDisk[member] >= committed.last && logOf[member].epochAt[committed.last] == committed.epochAt[committed.last])
+
+active proctype Property() {
+    do
+    :: d_step { isOnMajority = countMembers(storesLastCommitted) >= QUORUM; assert(isOnMajority) }
+    od
+}
+#endif

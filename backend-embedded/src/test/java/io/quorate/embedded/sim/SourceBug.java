@@ -442,6 +442,12 @@ enum SourceBug {
             "zab/Following.java",
             "persistPromise(peer.roleNumber, next);",
             "persistPromise(peer.roleNumber, next); acknowledgeEpoch(true);"),
+    /** A follower accepts a new epoch without storing its promise. Early and late followers share this code. */
+    FOLLOWER_STORES_NO_PROMISE(
+            Check.PROTOCOL,
+            "zab/Following.java",
+            "peer.out().persistPromise(peer.roleNumber, next);",
+            "promise = next; acknowledgeEpoch(true);"),
     /** A promise still counts after its leader has restarted. */
     PROMISE_IGNORES_THE_INCARNATION(Check.PROTOCOL, "zab/EpochPromise.java", "&& incarnation == memberIncarnation", ""),
     /** A leader counts a follower that has more records of the same epoch. */
