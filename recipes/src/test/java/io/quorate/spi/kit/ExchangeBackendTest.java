@@ -117,7 +117,7 @@ final class ExchangeBackendTest {
 
     /** Reads the state on the event loop, so that the task which changed it has also scheduled its retry. */
     private static void awaitState(Session session, SessionState state) {
-        while (CompletableFuture.supplyAsync(session::state, session.eventLoop()::execute)
+        while (CompletableFuture.supplyAsync(session::state, session.eventLoop())
                         .join()
                 != state) {
             Thread.onSpinWait();
