@@ -473,10 +473,12 @@ public final class ZooKeeperOptions {
 
         /**
          * Sets the source of the builder of each session's Curator client. The backend also calls it when it is
-         * created, and never changes a builder. The builder's servers take precedence, and its namespace contains that
-         * of these options. Each session starts and closes its ensemble provider. Its {@code aclProvider} runs on the
-         * session's event loop and must not block. The guide to the backends lists the settings that are refused or
-         * have another meaning than in Curator.
+         * created, and during an outage to look for new addresses. It never changes a builder.
+         *
+         * <p>The builder's servers take precedence, and its namespace contains that of these options. Each session
+         * starts and closes its ensemble provider. Its {@code aclProvider} runs on the session's event loop and must
+         * not block. The guide to the backends lists the settings that are refused or have another meaning than in
+         * Curator.
          */
         public Builder curator(Supplier<CuratorFrameworkFactory.Builder> value) {
             this.curator = value;

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.remote.testing.ZooKeeperServers;
+import io.quorate.spi.testing.TcpProxy;
 import io.quorate.support.Full;
 import io.quorate.support.RealTime;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Stops a process with waiters, candidates and holders on a follower, and lets it continue just before the leader
@@ -45,6 +46,10 @@ final class PausedClientsTest {
     @AutoClose
     private final ZooKeeperServers servers = ZooKeeperServers.ensemble(3, TICK);
 
+    @AutoClose
+    private final TcpProxy follower =
+            new TcpProxy(servers.address((servers.leader() + 1) % 3).getPort());
+
     /** The longest remaining time that the process has reported for each name since its last pause. */
     private final Map<String, Long> remaining = new ConcurrentHashMap<>();
 
@@ -55,15 +60,15 @@ final class PausedClientsTest {
     PausedClientsTest() throws Exception {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"ClientCnxnSocketNetty", "ClientCnxnSocketNIO"})
+    @CsvSource({"ClientCnxnSocketNetty, false", "ClientCnxnSocketNIO, false", "ClientCnxnSocketNetty, true"})
     @Timeout(value = 10, unit = MINUTES)
-    void pauseUntilTheExpiryGivesNoFalseLease(String socket) throws Exception {
+    void pauseUntilTheExpiryGivesNoFalseLease(String socket, boolean whileConnecting) throws Exception {
         Process process = start(socket);
         try {
             for (int round = 0; aimed < PAUSES; round++) {
                 try (Quorate first = open();
                         Quorate rival = open()) {
-                    pauseOnce(process, round, first, rival);
+                    pauseOnce(process, round, whileConnecting, first, rival);
                 }
             }
         } finally {
@@ -92,8 +97,7 @@ final class PausedClientsTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         PausedClients.class.getName(),
-                        "127.0.0.1:"
-                                + servers.address((servers.leader() + 1) % 3).getPort())
+                        "127.0.0.1:" + follower.port())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         new Thread(() -> process.inputReader(UTF_8)
@@ -104,7 +108,8 @@ final class PausedClientsTest {
         return process;
     }
 
-    private void pauseOnce(Process process, int round, Quorate first, Quorate rival) throws Exception {
+    private void pauseOnce(Process process, int round, boolean whileConnecting, Quorate first, Quorate rival)
+            throws Exception {
         PrintWriter commands = new PrintWriter(process.getOutputStream(), true, UTF_8);
         Map<String, CompletableFuture<Long>> rivals = new HashMap<>();
         for (int i = 0; i < 18; i++) {
@@ -118,9 +123,16 @@ final class PausedClientsTest {
                     .until(() -> name.contains(HOLDER) ? remaining.containsKey(name) : queued(name) == 2);
             rivals.put(name, PausedClients.acquire(rival, name).thenApply(lease -> System.nanoTime()));
         }
+        if (whileConnecting) {
+            // Each client reconnects within a second, but reads the server's acceptance only after the pause.
+            follower.back().hold(true);
+            follower.cut();
+            waitUntil(System.nanoTime() + MILLISECONDS.toNanos(1_200));
+        }
         signal(process, "STOP");
         // By then the process has stopped, and the follower has reported its last requests.
         waitUntil(System.nanoTime() + TICK.toNanos());
+        follower.back().hold(false);
         remaining.clear();
         first.close();
         waitUntil(MILLISECONDS.toNanos(aim() - 100 - round % 4 * 75L));

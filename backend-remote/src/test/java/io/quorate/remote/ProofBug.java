@@ -64,6 +64,18 @@ enum ProofBug {
             "request/Requests.java",
             "if (answer.code() == Code.CONNECTIONLOSS) { action.run(); }",
             "action.run();"),
+    /** An attempt to connect counts from the server's reply. */
+    ATTEMPT_FROM_ACCEPTANCE(
+            Check.RENEWAL,
+            "session/ServerRotation.java",
+            "delegate.onConnected();",
+            "delegate.onConnected(); attemptBeganNanos = ticker.nanos();"),
+    /** An attempt to connect counts for a write that an earlier connection has confirmed. */
+    ATTEMPT_READ_AT_REPLY(
+            Check.OUTAGE,
+            "request/Renewal.java",
+            "proof.confirmed(sentAt);",
+            "attemptBeganNanos.get().ifPresent(proof::connectsAfter); proof.confirmed(sentAt);"),
     /** The first connection counts from the event that reports it. */
     TOUCH_FROM_OPENING(
             Check.RENEWAL,

@@ -29,6 +29,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
@@ -76,6 +78,7 @@ class RenewalTest {
 
     private final List<ZooKeeperBackend> backends = new ArrayList<>();
     private Map<String, String> properties;
+    private Supplier<CuratorFrameworkFactory.Builder> curator;
     private String namespace;
     private ZooKeeperProxy proxy;
 
@@ -87,6 +90,7 @@ class RenewalTest {
         clock.set(Long.MAX_VALUE - PROOF / 2);
         jumps.set(0);
         properties = Map.of();
+        curator = PromptServerList::curator;
         namespace = "/" + UUID.randomUUID();
         proxy = ZooKeeperProxy.start(servers.address(0));
     }
@@ -105,7 +109,7 @@ class RenewalTest {
                 .deferSetup(deferSetup)
                 .clientProperties(properties)
                 .ticker(Ticker.virtual(() -> clock.addAndGet(jumps.getAndDecrement() > 0 ? INTERVAL : 0)))
-                .curator(PromptServerList::curator)
+                .curator(curator)
                 .build());
         backends.add(backend);
         return backend.open(SessionOptions.builder("test").timeout(TIMEOUT).build());
@@ -328,6 +332,19 @@ class RenewalTest {
         proxy.restore();
 
         eventually(() -> assertThat(session.provenUntilNanos() - last).isEqualTo(TIMEOUT.toNanos() / 2 + PROOF));
+    }
+
+    @Test
+    void reconnectionProvesATimeoutFromItsAttempt() {
+        // The time of an attempt is unknown with a factory of the user's.
+        curator = CuratorFrameworkFactory::builder;
+        Session session = open();
+        long began = clock.get();
+        delayNext(request -> request.isRequestFor(Operation.CONNECT), TIMEOUT.toNanos() / 2 + STEP);
+
+        proxy.dropConnections();
+
+        eventually(() -> assertThat(session.provenUntilNanos() - began).isEqualTo(TIMEOUT.toNanos() / 2 + PROOF));
     }
 
     @Test

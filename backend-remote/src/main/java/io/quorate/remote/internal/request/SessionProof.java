@@ -20,6 +20,7 @@ import java.util.Deque;
  *
  * <ol>
  *   <li>The write used a connection that began after some instant. The leader touched the session after that instant.
+ *       The start of an attempt to connect is such an instant, for the writes that are sent after it.
  *   <li>Three confirmed writes A, B and C followed each other. The session sent B at least 0.3 T after the reply to A,
  *       and C after the reply to B. The follower noted A before it replied. The leader then sent a ping before it
  *       committed B. Messages between the two keep their order, so the follower answered that ping before it replied to

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.curator.ensemble.EnsembleProvider;
+import org.apache.curator.ensemble.fixed.FixedEnsembleProvider;
 import org.apache.curator.framework.AuthInfo;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.utils.DefaultZookeeperFactory;
@@ -150,6 +151,15 @@ public final class CuratorSettings {
         // An ensemble provider of the user's may know no servers before it has started.
         String known = provider == null ? "" : provider.getConnectionString();
         return isNullOrEmpty(known) ? options.connectString() : known;
+    }
+
+    /**
+     * Returns the connect string that a new session would use. A builder's fixed one may differ in the next builder.
+     */
+    String nextConnectString() {
+        EnsembleProvider provider = given.getEnsembleProvider();
+        boolean isFixed = provider != null && provider.getClass() == FixedEnsembleProvider.class;
+        return isFixed ? new CuratorSettings(options).connectString() : connectString();
     }
 
     /** Returns whether the handle is sure to use the connect string and the client properties as they are. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A ZooKeeper server closes the connection of a client that has seen a newer transaction than the server, without a
  * reason, so that the client finds a server that is up to date. If the servers lost their data, or were restored from
- * an older backup, there is no such server, and ZooKeeper's client tries for ever.
+ * an older backup, there is no such server, and ZooKeeper's client tries until its {@link ClientExpiry}.
  *
  * <p>This check asks the leader for its newest transaction. The session is lost if that is older than one that the
  * session has seen, or if the leader has led for so long that it must have expired the session. Confined to the event

@@ -62,6 +62,15 @@ public final class Servers implements AutoCloseable {
         return ServerAddresses.lenient(settings().connectString());
     }
 
+    /**
+     * Finds out whether a new session would try an address that the connection does not have.
+     *
+     * @throws java.util.concurrent.RejectedExecutionException if this is closed
+     */
+    CompletableFuture<Boolean> hasNewAddress(Connection connection) {
+        return supplyAsync(() -> !connection.knowsAllAddresses(), threads);
+    }
+
     private ZKClientConfig client() {
         return Connection.clientConfig(settings());
     }

@@ -254,6 +254,7 @@ public final class SessionConnector {
                         id.value(),
                         acl.of(layout.slot(id.value(), 0)),
                         new SessionProof(granted, config.ticker(), connectingAt),
+                        connection()::attemptBeganNanos,
                         config.ticker(),
                         eventLoop,
                         dispatcher,

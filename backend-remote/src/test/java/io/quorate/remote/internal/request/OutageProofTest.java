@@ -11,6 +11,7 @@ import io.quorate.support.Full;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -42,6 +43,7 @@ final class OutageProofTest {
     private final Dispatcher dispatcher = new Dispatcher();
     private final ScriptedZooKeeper zooKeeper = new ScriptedZooKeeper();
     private final Renewal renewal;
+    private volatile OptionalLong attemptBeganNanos = OptionalLong.empty();
 
     /** Confirms each write at once, and lets the test answer the probes. */
     @SuppressWarnings("try") // The inherited close() throws InterruptedException.
@@ -70,7 +72,16 @@ final class OutageProofTest {
         Requests requests = new Requests(zooKeeper, eventLoop, callbacks, dispatcher, ticker, () -> {});
         SessionProof proof = new SessionProof(Duration.ofMillis(TIMEOUT), ticker, 0);
         renewal = new Renewal(
-                layout, new IncarnationStripes(layout), 1, List.of(), proof, ticker, eventLoop, dispatcher, requests);
+                layout,
+                new IncarnationStripes(layout),
+                1,
+                List.of(),
+                proof,
+                () -> attemptBeganNanos,
+                ticker,
+                eventLoop,
+                dispatcher,
+                requests);
     }
 
     @AfterEach
@@ -107,6 +118,22 @@ final class OutageProofTest {
         zooKeeper.probes.take().accept(Code.OK);
 
         assertThat(reconnect()).isZero();
+    }
+
+    @Test
+    void attemptAfterAWriteProvesNothing() {
+        disconnect();
+        now.set(MUCH_LATER);
+
+        onEventLoop(() -> {
+            dispatcher.connected();
+            renewal.reconnected();
+            // The connection breaks again while the reply to its first write waits for the event loop.
+            attemptBeganNanos = OptionalLong.of(ticker.nanos());
+        });
+        onEventLoop(renewal::stop);
+
+        assertThat(renewal.provenUntil()).isZero();
     }
 
     private void disconnect() {
