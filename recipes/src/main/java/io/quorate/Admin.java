@@ -260,9 +260,10 @@ public final class Admin implements RecipeHost {
     /**
      * Removes a holder, a waiter or a leader from its queue.
      *
-     * <p>The next client in the queue gets the lock at once. The evicted one learns of its loss within milliseconds,
-     * but until then it may go on working: only guards and fencing tokens stop its writes. If it still answers,
-     * {@linkplain io.quorate.lease.Contended#requestRevocation ask it to release} first.
+     * <p>The next client in the queue gets the lock at once. The evicted one learns of its loss within milliseconds. On
+     * PostgreSQL, that takes up to 500 ms if it has only just got the lock, and up to 2 seconds if it has only just
+     * begun to wait. Until then it may continue to work: only guards and fencing tokens stop its writes. If it still
+     * answers, {@linkplain io.quorate.lease.Contended#requestRevocation ask it to release} first.
      *
      * @param contender from a view of the queue, such as {@code lock("orders").view()}
      * @return false if the contender had left before

@@ -44,7 +44,9 @@ public final class PostgresBackend implements Backend {
             Capabilities.DEFAULT_MAX_VALUE_BYTES,
             Capabilities.DEFAULT_MAX_COMMIT_SIZE,
             Duration.ofMillis(500),
-            Duration.ofMinutes(1));
+            Duration.ofMinutes(1),
+            SessionOptions.DEFAULT_TIMEOUT,
+            /* watchIsWrite= */ true);
 
     private final Database database;
     private final Connections connections;

@@ -33,9 +33,10 @@ import org.jspecify.annotations.Nullable;
  * ...
  * </pre>
  *
- * <p>An entry belongs to the read with a position from 1, or to the changes at 0. A removed one has only its key. The
- * changes are those of the session's watches. IS_SERVED is false if the server has only renewed the session, and has
- * postponed the exchange.
+ * <p>An entry belongs to the read with a position from 1, or to the changes at 0. A removed one has only its key. In
+ * place of its value, a removed ticket has the key of the first ticket that is left in its queue. The changes are those
+ * of the session's watches. IS_SERVED is false if the server has only renewed the session, and has postponed the
+ * exchange.
  *
  * @param stamp the rising number that the server gave to this renewal of the session
  * @param longestTimeout the longest timeout of any session
@@ -62,13 +63,19 @@ record ReplyRow(
         }
         byte[][][] lines = (byte[][][]) array.getArray();
         Map<Key, Optional<Entry>> changes = new HashMap<>();
+        Map<Key, Key> firstTickets = new HashMap<>();
         List<List<Entry>> reads = new ArrayList<>();
         exchange.reads().forEach(read -> reads.add(new ArrayList<>()));
         for (int i = 1; i < lines.length; i++) {
             String[] words = new String(lines[i][0], UTF_8).split(" ", 6);
             int position = Integer.parseInt(words[0]);
             if (position == 0) {
-                changes.put(Key.of(words[5]), entry(words, lines[i][1]));
+                Key key = Key.of(words[5]);
+                Optional<Entry> entry = entry(words, lines[i][1]);
+                changes.put(key, entry);
+                if (entry.isEmpty() && lines[i][1] != null) {
+                    firstTickets.put(key, Key.of(new String(lines[i][1], UTF_8)));
+                }
             } else {
                 reads.get(position - 1).add(entry(words, lines[i][1]).orElseThrow());
             }
@@ -78,7 +85,7 @@ record ReplyRow(
         long revision = Long.parseLong(state[0]);
         boolean isServed = state[4].equals("t") && !onlyRenews;
         Exchange.Reply reply = isServed
-                ? new Exchange.Reply(revision, results(lines[0][1], exchange), reads, changes)
+                ? new Exchange.Reply(revision, results(lines[0][1], exchange), reads, changes, firstTickets, false)
                 : Exchange.Reply.postponed(revision, changes);
         return Optional.of(new ReplyRow(
                 reply,

@@ -31,3 +31,18 @@ $$;
 create or replace function quorate.oldest_child(p_queue text, p_since bigint) returns bigint language sql stable as $$
     select created from quorate.entries where parent = p_queue and created >= p_since order by created limit 1
 $$;
+
+-- Returns the key of the first ticket in the queue that a ticket has left, or null. It saves the next holder of a lock
+-- the round trip that would read the queue.
+create or replace function quorate.first_ticket_beside(p_key text) returns text language plpgsql stable as $$
+begin
+    -- The name of a ticket ends with its id and its sequence. Another key may have thousands of siblings to scan.
+    if p_key !~ '-[0-9a-f]{32}-[-0-9]+$' then
+        return null;
+    end if;
+    return (
+        select key from quorate.entries
+        where parent = quorate.parent_of(p_key) and sequence is not null
+            and created >= (select children_since from quorate.entries where key = quorate.parent_of(p_key))
+        order by created limit 1);
+end $$;

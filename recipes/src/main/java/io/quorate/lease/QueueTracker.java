@@ -82,17 +82,18 @@ final class QueueTracker {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
-     * How long the session holds a ticket before it watches it. Most locks are released earlier, and the reply to the
-     * removal then says that the ticket has left. Twice this time is the longest delay before the session notices that
-     * an operator deleted its ticket.
+     * How long the session leaves its own tickets unwatched. Most tickets leave earlier, and the reply to the removal
+     * then says so. Twice the delay is the longest time before the session notices that an operator deleted its ticket.
+     *
+     * @param held the delay for a granted ticket. It must be the shorter one, because a grant restarts the timer
+     * @param waiting the delay for a waiting ticket, provided that the session reads the queue or hears of its first
+     *     ticket before the grant
      */
-    private static final Duration HELD_UNWATCHED = Duration.ofMillis(10);
+    private record WatchDelays(Duration held, Duration waiting) {}
 
-    /**
-     * How long a ticket waits before the session watches it, provided that the session reads the queue or hears of its
-     * first ticket before the grant.
-     */
-    private static final Duration WAITING_UNWATCHED = Duration.ofMillis(100);
+    private static final WatchDelays USUAL_DELAYS = new WatchDelays(Duration.ofMillis(10), Duration.ofMillis(100));
+    private static final WatchDelays DELAYS_IF_WATCH_IS_WRITE =
+            new WatchDelays(Duration.ofMillis(250), Duration.ofSeconds(1));
 
     /** The most tickets of others that get a watch each. For more of them, the session watches the whole queue. */
     private static final int MAX_BLOCKER_WATCHES = 8;
@@ -218,6 +219,7 @@ final class QueueTracker {
         watchesHeld = held;
         // Tickets that come later get a delay of their own. Most of them have left by then.
         long newestOwn = own.newestUnwatched();
+        WatchDelays delays = session.capabilities().watchIsWrite() ? DELAYS_IF_WATCH_IS_WRITE : USUAL_DELAYS;
         nextWatching = session.eventLoop()
                 .schedule(
                         () -> {
@@ -226,7 +228,7 @@ final class QueueTracker {
                                 watchOwnSoon(listener.held() > 0);
                             }
                         },
-                        held ? HELD_UNWATCHED : WAITING_UNWATCHED);
+                        held ? delays.held : delays.waiting);
     }
 
     /** Returns whether an own ticket is known to have existed after the latest departure. */

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param minSessionTimeout the shortest session timeout that can be asked for
  * @param maxSessionTimeout the longest session timeout that can be asked for
  * @param defaultSessionTimeout the session timeout of a client that sets none
+ * @param watchIsWrite whether opening a watch costs as much as a durable write. A lock then waits longer before it
+ *     watches its own ticket, so a new holder notices an eviction within 500 ms instead of 20 ms
  */
 @ForAuthors
 public record Capabilities(
@@ -29,7 +31,8 @@ public record Capabilities(
         int maxCommitSize,
         Duration minSessionTimeout,
         Duration maxSessionTimeout,
-        Duration defaultSessionTimeout) {
+        Duration defaultSessionTimeout,
+        boolean watchIsWrite) {
 
     /** The default of {@link #maxValueBytes()}: 512 KiB. */
     public static final int DEFAULT_MAX_VALUE_BYTES = 512 * 1024;
@@ -37,7 +40,17 @@ public record Capabilities(
     /** The default of {@link #maxCommitSize()}. */
     public static final int DEFAULT_MAX_COMMIT_SIZE = 128;
 
-    /** Creates limits whose default session timeout is {@link SessionOptions#DEFAULT_TIMEOUT}. */
+    /** Creates the limits of a backend whose watches are cheap. */
+    public Capabilities(
+            int maxValueBytes,
+            int maxCommitSize,
+            Duration minSessionTimeout,
+            Duration maxSessionTimeout,
+            Duration defaultSessionTimeout) {
+        this(maxValueBytes, maxCommitSize, minSessionTimeout, maxSessionTimeout, defaultSessionTimeout, false);
+    }
+
+    /** Creates limits with cheap watches, whose default session timeout is {@link SessionOptions#DEFAULT_TIMEOUT}. */
     public Capabilities(int maxValueBytes, int maxCommitSize, Duration minSessionTimeout, Duration maxSessionTimeout) {
         this(maxValueBytes, maxCommitSize, minSessionTimeout, maxSessionTimeout, SessionOptions.DEFAULT_TIMEOUT);
     }

@@ -132,6 +132,9 @@ public record Exchange(
      * @param reads the entries of each read, in any order
      * @param changes the present entry, if any, of each key that has changed in a watched range after
      *     {@link Exchange#seenRevision()}. Further keys do no harm
+     * @param firstTickets for a ticket that the changes show as removed, the key of the ticket that is now the first in
+     *     its queue. The store may leave it out. The next holder of a lock then needs another exchange to read the
+     *     queue
      * @param postponed whether the store has only renewed the session. The same exchange then arrives again
      */
     public record Reply(
@@ -139,16 +142,17 @@ public record Exchange(
             List<Result> results,
             List<List<Entry>> reads,
             Map<Key, Optional<Entry>> changes,
+            Map<Key, Key> firstTickets,
             boolean postponed) {
 
         /** Creates the reply to an exchange that the store has served. */
         public Reply(long revision, List<Result> results, List<List<Entry>> reads, Map<Key, Optional<Entry>> changes) {
-            this(revision, results, reads, changes, false);
+            this(revision, results, reads, changes, Map.of(), false);
         }
 
         /** Returns the reply of a store that has renewed the session, but cannot apply the writes yet. */
         public static Reply postponed(long revision, Map<Key, Optional<Entry>> changes) {
-            return new Reply(revision, List.of(), List.of(), changes, true);
+            return new Reply(revision, List.of(), List.of(), changes, Map.of(), true);
         }
 
         @Override

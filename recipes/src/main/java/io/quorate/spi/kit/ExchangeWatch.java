@@ -91,10 +91,26 @@ final class ExchangeWatch implements Watch {
                 namespace.relative(changed).ifPresent(own -> compare(own, entry.flatMap(namespace::relative), changes));
             }
         });
+        if (scope == Scope.ENTRY) {
+            changes.replaceAll(change -> change instanceof WatchBatch.Change.Removed
+                    ? new WatchBatch.Change.Removed(key, firstTicketIn(reply))
+                    : change);
+        }
         if (gap || !changes.isEmpty()) {
             changes.sort(Comparator.comparing(WatchBatch.Change::key));
             call(() -> listener.onBatch(new WatchBatch(reply.revision(), false, gap, changes)));
         }
+    }
+
+    /** Returns the first ticket of the queue that the watched ticket has left, if the store has named it. */
+    private Optional<QueueEntry> firstTicketIn(Exchange.Reply reply) {
+        return Optional.ofNullable(reply.firstTickets().get(namespace.absolute(key)))
+                .flatMap(namespace::relative)
+                .flatMap(ExchangeWatch::asTicket);
+    }
+
+    private static Optional<QueueEntry> asTicket(Key key) {
+        return TicketName.parse(key.name()).map(name -> new QueueEntry(key, name));
     }
 
     /**
@@ -105,8 +121,7 @@ final class ExchangeWatch implements Watch {
         Long before = now.isPresent() ? known.put(changed, now.get().modRevision()) : known.remove(changed);
         if (scope == Scope.QUEUE) {
             if (now.isPresent() != (before != null) && !changed.equals(key)) {
-                TicketName.parse(changed.name())
-                        .map(name -> new QueueEntry(changed, name))
+                asTicket(changed)
                         .ifPresent(ticket -> changes.add(
                                 now.isPresent()
                                         ? new WatchBatch.Change.Joined(ticket)

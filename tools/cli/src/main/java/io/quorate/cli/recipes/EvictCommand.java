@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
                 "Takes a lock, a semaphore, a leadership or the run of a job away from a client. The next one gets it at once.",
         footer = {
             "",
-            "The client learns of it within milliseconds, and may keep working until then: only guards and fencing tokens stop its last writes.",
+            "The client learns of it within milliseconds (a new holder on PostgreSQL within 500 ms), and may keep working until then: only guards and fencing tokens stop its last writes.",
             "Example: quorate who backup; quorate evict backup --token 4711"
         })
 public final class EvictCommand extends Subcommand implements Callable<Integer> {
