@@ -2,11 +2,10 @@ package io.quorate.benchmarks;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
+import java.util.function.ToDoubleFunction;
 
 /** Draws figures as bars. The picture has a background of its own, so it is readable on light and dark pages. */
 final class Chart {
@@ -20,7 +19,8 @@ final class Chart {
             Subject.CURATOR,
             Subject.ETCD,
             Subject.QUORATE_ON_POSTGRES,
-            Subject.SHEDLOCK);
+            Subject.SHEDLOCK,
+            Subject.SHEDLOCK_JDBC);
     private static final int WIDTH = 760;
     private static final int LEFT = 170;
     private static final int LONGEST = 520;
@@ -39,33 +39,42 @@ final class Chart {
 
     record Bar(String label, double value) {}
 
+    /** Bars under one title. All groups with the same unit have the same scale. */
+    record Group(String title, String unit, List<Bar> bars) {}
+
     /** Draws the lock rows. */
     static List<String> of(Results results) {
-        Map<String, List<Bar>> groups = new LinkedHashMap<>();
+        Row work = Row.WORK;
+        List<Group> groups = new ArrayList<>();
+        groups.add(new Group(
+                work.title() + ", " + work.unit() + " (lower is better)",
+                work.unit(),
+                bars(results, work, Figure::value)));
+        groups.add(new Group(
+                Row.SERVER_CPU_TITLE + " (lower is better)",
+                work.unit(),
+                bars(results, work, Figure::serverCpuMillis)));
         for (Row row : ROWS) {
-            groups.put(
-                    row.title() + ", " + row.unit(),
-                    SUBJECTS.stream()
-                            .filter(subject -> results.has(subject, row))
-                            .map(subject -> new Bar(subject.label(), results.median(subject, row, Figure::value)))
-                            .toList());
+            String title = row.title() + ", no work, " + row.unit() + " (higher is better)";
+            groups.add(new Group(title, row.unit(), bars(results, row, Figure::value)));
         }
-        return of("Lock cycles a second: higher is better", groups);
+        return of("Lock cycles of Quorate and its peers, with and without work", groups);
     }
 
-    static List<String> of(String title, Map<String, List<Bar>> groups) {
-        double most = groups.values().stream()
-                .flatMap(List::stream)
-                .mapToDouble(Bar::value)
-                .max()
-                .orElse(1);
+    static List<String> of(String title, List<Group> groups) {
         List<String> bars = new ArrayList<>();
         int y = STEP;
-        for (Map.Entry<String, List<Bar>> group : groups.entrySet()) {
+        for (Group group : groups) {
+            double most = groups.stream()
+                    .filter(other -> other.unit().equals(group.unit()))
+                    .flatMap(other -> other.bars().stream())
+                    .mapToDouble(Bar::value)
+                    .max()
+                    .orElse(1);
             y += STEP / 2;
-            bars.add(String.format("<text class=\"title\" x=\"12\" y=\"%d\">%s</text>", y, group.getKey()));
+            bars.add(String.format("<text class=\"title\" x=\"12\" y=\"%d\">%s</text>", y, group.title()));
             y += STEP / 2;
-            for (Bar bar : group.getValue()) {
+            for (Bar bar : group.bars()) {
                 bars.add(draw(bar, Math.max(1, LONGEST * bar.value() / Math.max(1, most)), y));
                 y += STEP;
             }
@@ -80,6 +89,13 @@ final class Chart {
         lines.addAll(bars);
         lines.add("</svg>");
         return lines;
+    }
+
+    private static List<Bar> bars(Results results, Row row, ToDoubleFunction<Figure> part) {
+        return SUBJECTS.stream()
+                .filter(subject -> results.has(subject, row))
+                .map(subject -> new Bar(subject.label(), results.median(subject, row, part)))
+                .toList();
     }
 
     private static String draw(Bar bar, double width, int y) {

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -98,8 +97,9 @@ public final class Fleets {
     }
 
     private List<String> chart() {
-        Map<String, List<Chart.Bar>> groups = new LinkedHashMap<>();
-        bars.forEach((phase, group) -> groups.put(phase.title + ", ZooKeeper's packets for each instance", group));
+        List<Chart.Group> groups = new ArrayList<>();
+        bars.forEach((phase, group) ->
+                groups.add(new Chart.Group(phase.title + ", ZooKeeper's packets for each instance", "packets", group)));
         return Chart.of("Packets for each instance: lower is better", groups);
     }
 }

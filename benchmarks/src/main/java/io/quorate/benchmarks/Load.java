@@ -17,6 +17,9 @@ import org.HdrHistogram.ConcurrentHistogram;
 /** Repeats operations for some seconds, and measures their rate and the latency of each. */
 final class Load {
 
+    /** The duration of the work under a lock in {@link #aroundWork}. */
+    static final int WORK_MILLIS = 25;
+
     private static final int DIGITS = 3;
     private static final int EVERYDAY_LOCKS = 100;
     private static final long EVERYDAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -40,6 +43,7 @@ final class Load {
 
     private final ConcurrentHistogram nanos = new ConcurrentHistogram(DIGITS);
     private final long cpuBefore = Processes.cpuNanos();
+    private final long serverCpuBefore = Processes.serverCpuNanos();
     private final long begin = System.nanoTime();
     private final long end;
 
@@ -63,6 +67,35 @@ final class Load {
         return load.medianTime();
     }
 
+    /** Each client repeats some work under its own lock. Returns the median time that the lock adds to the work. */
+    static Figure aroundWork(List<Client> clients, double seconds) throws Exception {
+        Load added = new Load(seconds);
+        onThreads(clients.size(), seconds, i -> {
+            AtomicLong workNanos = new AtomicLong();
+            Operation cycle = clients.get(i).lock("held-" + i, () -> {
+                workNanos.set(work());
+                return true;
+            });
+            return () -> {
+                long since = System.nanoTime();
+                cycle.run();
+                added.nanos.recordValue(System.nanoTime() - since - workNanos.get());
+                return true;
+            };
+        });
+        return added.medianTime();
+    }
+
+    /** Waits as a call to another service would. Returns the actual nanoseconds, because a thread can wake late. */
+    private static long work() {
+        long since = System.nanoTime();
+        long due = since + TimeUnit.MILLISECONDS.toNanos(WORK_MILLIS);
+        while (System.nanoTime() < due) {
+            LockSupport.parkNanos(due - System.nanoTime());
+        }
+        return System.nanoTime() - since;
+    }
+
     /** Repeats a measurement that returns nanoseconds, at least three times, and returns the median. */
     static Figure times(double seconds, Callable<Long> measurement) throws Exception {
         Load load = new Load(seconds);
@@ -74,7 +107,7 @@ final class Load {
 
     private Figure medianTime() {
         Figure all = figure();
-        return new Figure(all.median(), all.median(), all.high(), all.cpuMicros());
+        return new Figure(all.median(), all.median(), all.high(), all.cpuMicros(), all.serverCpuMillis());
     }
 
     /** Returns the CPU time of all processes while nothing happens, in milliseconds a second. */
@@ -181,7 +214,8 @@ final class Load {
                 count / seconds,
                 nanos.getValueAtPercentile(50) / 1e6,
                 nanos.getValueAtPercentile(99) / 1e6,
-                (Processes.cpuNanos() - cpuBefore) / 1e3 / count);
+                (Processes.cpuNanos() - cpuBefore) / 1e3 / count,
+                (Processes.serverCpuNanos() - serverCpuBefore) / 1e6 / count);
     }
 
     /**

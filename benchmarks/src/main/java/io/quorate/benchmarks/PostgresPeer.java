@@ -6,11 +6,12 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.provider.jdbc.JdbcLockProvider;
 import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -30,16 +31,29 @@ record PostgresPeer(HikariDataSource pool, Locks locks) implements Client {
         Optional<AutoCloseable> acquire(String name, boolean waits) throws SQLException;
     }
 
-    /** Uses the database's time, as ShedLock's documentation recommends. ShedLock never waits. */
-    static Client shedLock(HikariDataSource pool) {
+    /** Uses the database's time, as ShedLock's documentation recommends. This provider sends separate commits. */
+    static Client shedLockJdbcTemplate(HikariDataSource pool) {
         LockProvider provider = new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
                 .withJdbcTemplate(new JdbcTemplate(pool))
                 .usingDbTime()
                 .build());
+        return shedLock(pool, provider);
+    }
+
+    /** Uses the client's time, because this version of the provider has no other. It sends no separate commits. */
+    static Client shedLockJdbc(HikariDataSource pool) {
+        return shedLock(pool, new JdbcLockProvider(pool));
+    }
+
+    /**
+     * ShedLock never waits. Its clock counts whole milliseconds; with a more precise start time, a released lock could
+     * stay busy until the next millisecond.
+     */
+    private static Client shedLock(HikariDataSource pool, LockProvider provider) {
         return new PostgresPeer(
                 pool,
                 (name, waits) -> provider.lock(
-                                new LockConfiguration(Instant.now(), name, Duration.ofMinutes(1), Duration.ZERO))
+                                new LockConfiguration(ClockProvider.now(), name, Duration.ofMinutes(1), Duration.ZERO))
                         .map(lock -> lock::unlock));
     }
 

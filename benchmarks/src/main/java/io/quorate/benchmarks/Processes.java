@@ -76,9 +76,16 @@ final class Processes {
 
     /** Returns the CPU time of this process and its descendants. */
     static long cpuNanos() {
-        return Stream.concat(
-                        Stream.of(ProcessHandle.current()),
-                        ProcessHandle.current().descendants())
+        return sumOfCpuNanos(Stream.of(ProcessHandle.current())) + serverCpuNanos();
+    }
+
+    /** Returns the CPU time of the descendants that still run. The descendants of a worker are its servers. */
+    static long serverCpuNanos() {
+        return sumOfCpuNanos(ProcessHandle.current().descendants());
+    }
+
+    private static long sumOfCpuNanos(Stream<ProcessHandle> processes) {
+        return processes
                 .mapToLong(process ->
                         process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
                 .sum();

@@ -3,6 +3,7 @@ package io.quorate.benchmarks;
 import io.quorate.benchmarks.Section.Comparison;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Writes the tables of the page. */
 record Report(Results results) {
@@ -13,7 +14,7 @@ record Report(Results results) {
             List<List<String>> cells = section.comparisons().stream()
                     .flatMap(comparison -> comparison.rows().stream()
                             .filter(row -> results.has(comparison.ours(), row))
-                            .map(row -> line(comparison, row)))
+                            .flatMap(row -> lines(comparison, row)))
                     .toList();
             if (!cells.isEmpty()) {
                 lines.addAll(List.of("", "### " + section.title(), ""));
@@ -22,6 +23,25 @@ record Report(Results results) {
         }
         results.failures().forEach(failure -> lines.addAll(List.of("", "Not measured: " + failure)));
         return lines;
+    }
+
+    private Stream<List<String>> lines(Comparison comparison, Row row) {
+        Subject peer = comparison.peer();
+        return row == Row.WORK && peer != null
+                ? Stream.of(line(comparison, row), serverCpuLine(comparison.ours(), peer))
+                : Stream.of(line(comparison, row));
+    }
+
+    private List<String> serverCpuLine(Subject ours, Subject peer) {
+        double[] ratios = Results.ratios(
+                results.rounds(peer, Row.WORK, Figure::serverCpuMillis),
+                results.rounds(ours, Row.WORK, Figure::serverCpuMillis));
+        return List.of(
+                Row.SERVER_CPU_TITLE,
+                peer.label(),
+                Results.spread(ratios),
+                Results.format(results.median(ours, Row.WORK, Figure::serverCpuMillis)),
+                Results.format(results.median(peer, Row.WORK, Figure::serverCpuMillis)));
     }
 
     private List<String> line(Comparison comparison, Row row) {

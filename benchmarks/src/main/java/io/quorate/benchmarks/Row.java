@@ -7,6 +7,7 @@ enum Row {
     LOCK_1("lock, 1 thread", "cycles/s"),
     LOCK_8("lock, 8 threads", "cycles/s"),
     LOCK_64("lock, 64 threads", "cycles/s"),
+    WORK(Load.WORK_MILLIS + " ms of work, added latency", "ms"),
     NAMES("new lock names, 8 clients", "cycles/s"),
     HANDOVER_16("one lock, 16 clients", "hand-overs/s"),
     WRITES("1,000 in flight", "writes/s"),
@@ -21,6 +22,9 @@ enum Row {
     KILL("pause after a leader's crash", "ms"),
     STARTS("ten starts in a test", "ms"),
     BREAKER("call through a breaker", "ns");
+
+    /** The title and the unit of the second figure of {@link #WORK}. */
+    static final String SERVER_CPU_TITLE = Load.WORK_MILLIS + " ms of work, server CPU time, ms a cycle";
 
     private final String title;
     private final String unit;
@@ -44,7 +48,7 @@ enum Row {
     }
 
     boolean isLock() {
-        return unit.equals("cycles/s") || unit.equals("hand-overs/s");
+        return this == WORK || unit.equals("cycles/s") || unit.equals("hand-overs/s");
     }
 
     /** Returns the row that the peer runs for a comparison. No peer checks a configuration. */

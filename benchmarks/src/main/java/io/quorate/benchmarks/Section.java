@@ -14,12 +14,14 @@ import static io.quorate.benchmarks.Row.LOCK_8;
 import static io.quorate.benchmarks.Row.NAMES;
 import static io.quorate.benchmarks.Row.PUBLISH;
 import static io.quorate.benchmarks.Row.STARTS;
+import static io.quorate.benchmarks.Row.WORK;
 import static io.quorate.benchmarks.Row.WRITES;
 import static io.quorate.benchmarks.Subject.ADVISORY;
 import static io.quorate.benchmarks.Subject.CURATOR;
 import static io.quorate.benchmarks.Subject.CURATOR_TEST;
 import static io.quorate.benchmarks.Subject.ETCD;
 import static io.quorate.benchmarks.Subject.FAR_SHEDLOCK;
+import static io.quorate.benchmarks.Subject.FAR_SHEDLOCK_JDBC;
 import static io.quorate.benchmarks.Subject.HAZELCAST;
 import static io.quorate.benchmarks.Subject.QUORATE;
 import static io.quorate.benchmarks.Subject.QUORATE_IN_PROCESS;
@@ -29,6 +31,7 @@ import static io.quorate.benchmarks.Subject.QUORATE_ON_POSTGRES;
 import static io.quorate.benchmarks.Subject.QUORATE_ON_ZOOKEEPER;
 import static io.quorate.benchmarks.Subject.RESILIENCE4J;
 import static io.quorate.benchmarks.Subject.SHEDLOCK;
+import static io.quorate.benchmarks.Subject.SHEDLOCK_JDBC;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -41,6 +44,12 @@ record Section(String title, List<Comparison> comparisons) {
     record Comparison(Subject ours, @Nullable Subject peer, List<Row> rows) {}
 
     static final List<Section> ALL = List.of(
+            new Section(
+                    "Work under a lock on PostgreSQL",
+                    List.of(
+                            compare(QUORATE_ON_POSTGRES, SHEDLOCK, WORK),
+                            compare(QUORATE_ON_POSTGRES, SHEDLOCK_JDBC, WORK))),
+            new Section("Work under a lock on ZooKeeper", List.of(compare(QUORATE_ON_ZOOKEEPER, CURATOR, WORK))),
             new Section(
                     "The embedded quorum",
                     List.of(
@@ -88,7 +97,9 @@ record Section(String title, List<Comparison> comparisons) {
                     "On PostgreSQL",
                     List.of(
                             compare(QUORATE_ON_POSTGRES, SHEDLOCK, LOCK_1, LOCK_8, NAMES, EVERYDAY),
+                            compare(QUORATE_ON_POSTGRES, SHEDLOCK_JDBC, LOCK_1, LOCK_8),
                             compare(QUORATE_ON_FAR_POSTGRES, FAR_SHEDLOCK, LOCK_1),
+                            compare(QUORATE_ON_FAR_POSTGRES, FAR_SHEDLOCK_JDBC, LOCK_1),
                             compare(QUORATE_ON_POSTGRES, ADVISORY, HANDOVER_16),
                             compare(QUORATE_ON_POSTGRES, null, ELECTION, CHECKED_PUBLISH))));
 

@@ -14,10 +14,12 @@ enum Subject {
     QUORATE_NO_DISK("Quorate, no disk", 90),
     HAZELCAST("Hazelcast CP", 90),
     QUORATE_ON_POSTGRES("Quorate on PostgreSQL", 30),
-    SHEDLOCK("ShedLock", 30),
+    SHEDLOCK("ShedLock JdbcTemplate", 30),
+    SHEDLOCK_JDBC("ShedLock plain JDBC", 20),
     ADVISORY("advisory locks", 10),
     QUORATE_ON_FAR_POSTGRES("Quorate on PostgreSQL, 1 ms away", 15),
-    FAR_SHEDLOCK("ShedLock, both 1 ms away", 15),
+    FAR_SHEDLOCK("ShedLock JdbcTemplate, both 1 ms away", 15),
+    FAR_SHEDLOCK_JDBC("ShedLock plain JDBC, both 1 ms away", 15),
     QUORATE_IN_PROCESS("Quorate in a test", 0),
     CURATOR_TEST("curator-test", 0),
     RESILIENCE4J("Resilience4j", 0);
@@ -27,7 +29,7 @@ enum Subject {
         return List.of(
                 EnumSet.range(QUORATE, ETCD),
                 EnumSet.of(QUORATE_NO_DISK, HAZELCAST),
-                EnumSet.range(QUORATE_ON_POSTGRES, FAR_SHEDLOCK));
+                EnumSet.range(QUORATE_ON_POSTGRES, FAR_SHEDLOCK_JDBC));
     }
 
     private final String label;
@@ -60,8 +62,10 @@ enum Subject {
             case QUORATE_ON_ZOOKEEPER -> new ZooKeeperServers(false);
             case QUORATE_ON_POSTGRES -> new PostgresService(PostgresService::quorate, false);
             case QUORATE_ON_FAR_POSTGRES -> new PostgresService(PostgresService::quorate, true);
-            case SHEDLOCK -> new PostgresService(PostgresPeer::shedLock, false);
-            case FAR_SHEDLOCK -> new PostgresService(PostgresPeer::shedLock, true);
+            case SHEDLOCK -> new PostgresService(PostgresPeer::shedLockJdbcTemplate, false);
+            case FAR_SHEDLOCK -> new PostgresService(PostgresPeer::shedLockJdbcTemplate, true);
+            case SHEDLOCK_JDBC -> new PostgresService(PostgresPeer::shedLockJdbc, false);
+            case FAR_SHEDLOCK_JDBC -> new PostgresService(PostgresPeer::shedLockJdbc, true);
             case ADVISORY -> new PostgresService(PostgresPeer::advisory, false);
             case ETCD -> new EtcdServers();
             case HAZELCAST -> new HazelcastMembers();

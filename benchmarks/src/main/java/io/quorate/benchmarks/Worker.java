@@ -73,6 +73,7 @@ final class Worker {
             case LOCK_1 -> locks(1, seconds);
             case LOCK_8 -> locks(8, seconds);
             case LOCK_64 -> locks(64, seconds);
+            case WORK -> locksAroundWork(8, seconds);
             case NAMES -> newNames(8, seconds);
             case HANDOVER_16 -> handOvers(16, seconds);
             case WRITES -> Load.inFlight(IN_FLIGHT, seconds, client(0)::write);
@@ -107,6 +108,15 @@ final class Worker {
     private Figure locks(int threads, double seconds) throws Exception {
         Client client = client(0);
         return Load.onThreads(threads, seconds, i -> client.lock("own-" + i, () -> true));
+    }
+
+    /** Uses several clients, because the threads of one client could share their requests. */
+    private Figure locksAroundWork(int instances, double seconds) throws Exception {
+        List<Client> holders = new ArrayList<>();
+        for (int i = 0; i < instances; i++) {
+            holders.add(client(i));
+        }
+        return Load.aroundWork(holders, seconds);
     }
 
     /** A client that acquires the lock again after its own release does not count. */
