@@ -20,10 +20,11 @@ final class OldSnapshotTest extends SqlTest {
     private static final String ROUTINES = """
             create or replace function pg_temp.write(p_session bigint, p_actions text[], p_keys text[],
                 p_numbers bigint[]) returns void language sql as $$
-                select quorate.exchange_writes(p_session, 0, revision, (quorate.session(p_session)).number + 1, false,
+                select quorate.exchange_writes(p_session, own.stamp, revision, own.number + 1, false,
                     0, null, case when p_actions[1] like '%watch' then '{}'::int[] else '{1}' end,
                     quorate.lineage(p_keys[cardinality(p_keys)]), p_actions, p_keys, '{}', p_numbers)
-                from (select revision from quorate.head order by bucket desc limit 1) head $$;
+                from (select revision from quorate.head order by bucket desc limit 1) head,
+                    quorate.session(p_session) own $$;
             create or replace function pg_temp.cycle(p_session bigint, p_queue text) returns void language plpgsql as $$
             begin
                 perform pg_temp.write(p_session, '{enqueue,queue}', array['x', p_queue], '{1,1}');
