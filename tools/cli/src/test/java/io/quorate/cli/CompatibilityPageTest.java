@@ -32,6 +32,17 @@ final class CompatibilityPageTest {
     }
 
     @Test
+    void modulesHaveTheNamesOnThePage() throws IOException {
+        List<String> names = new ArrayList<>();
+        for (Path module : publishedModules()) {
+            findInSources("(?m)^(?:open )?module (\\S+)", module).forEach(name -> names.add("`" + name + "`"));
+            find("<Automatic-Module-Name>(.*)</", Files.readString(module.resolve("pom.xml")))
+                    .forEach(name -> names.add("`" + name + "` (automatic)"));
+        }
+        assertThat(find("(?m)^\\| `quorate-\\S+` \\| (`.*?) \\|", page())).containsExactlyInAnyOrderElementsOf(names);
+    }
+
+    @Test
     void everyLibraryChecksItsApi() throws IOException {
         for (Path module : publishedModules()) {
             if (!module.endsWith("tools/cli")) {
