@@ -20,8 +20,10 @@
       <artifactId>quorate-recipes</artifactId>
     </dependency>
     <dependency>
+      <!-- The application brings it, and decides on the version. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <!-- For MemberMetrics alone: an application that uses that class has this backend. -->

@@ -26,9 +26,11 @@
       <artifactId>quorate-recipes</artifactId>
     </dependency>
     <dependency>
+      <!-- The application brings it, and decides on the version. -->
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
       <version>${shedlock.version}</version>
+      <scope>provided</scope>
     </dependency>
 
     <dependency>

@@ -50,13 +50,6 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-micrometer</artifactId>
-      <exclusions>
-        <!-- An application that wants metrics has it. -->
-        <exclusion>
-          <groupId>io.micrometer</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -27,9 +27,11 @@
       <artifactId>quorate-recipes</artifactId>
     </dependency>
     <dependency>
+      <!-- The application brings it, and decides on the version. -->
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>
       <version>${spring.integration.version}</version>
+      <scope>provided</scope>
     </dependency>
 
     <dependency>

@@ -28,10 +28,12 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
 
-    <!-- The suites are tests, so JUnit and its companions are ordinary dependencies here. -->
+    <!-- The suites are tests, so the main code needs JUnit and AssertJ. -->
     <dependency>
+      <!-- The application brings it, and decides on the version. -->
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.assertj</groupId>
