@@ -47,7 +47,7 @@ final class RowsSqlTest extends SqlTest {
                 "select from quorate.entries_in('/q', 1)",
                 "select quorate.protect(quorate.origin(), '{/x}', '{-1}'); set constraints all immediate",
                 "select quorate.renew(1, 0, 0, 1, false, null)",
-                "select quorate.exchange_writes(1, 0, 0, 1, false, 1, null, '{1}', '{}',"
+                "select quorate.exchange_writes(1, 5500, 0, 1, false, 1, null, '{1}', '{}',"
                         + " '{enqueue,queue}', '{w,/q}', '{}', '{1,1}')",
                 "update quorate.current_head set epoch_began_at = 'epoch'; update quorate.sessions"
                         + " set renewed_at = 'epoch' where id = 2 and bucket = 150;"
