@@ -206,6 +206,9 @@ final class FenceTest extends ServerTest {
     void nextHolderWaitsForACommitThatWasChecked(String earlyCheck) throws Exception {
         LockLease lease = holder.lock("a").acquire();
         LockLease other = holder.lock("b").acquire();
+        // The holder opens this watch after 250 ms. It would otherwise wait behind the blocked release.
+        eventually(() -> !server.query("select key from quorate.watches where key like '%/locks/b/%'")
+                .isEmpty());
         Quorate rival = rival();
         CompletableFuture<Integer> seenByNext = rival.lock("a").acquireAsync().thenApply(next -> orders());
         Connection connection = protectedInsert(lease);
