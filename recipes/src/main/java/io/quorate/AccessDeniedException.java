@@ -2,7 +2,10 @@ package io.quorate;
 
 import org.jspecify.annotations.Nullable;
 
-/** The backend refused the credentials or the operation. Nothing happened; correct the credentials or the rights. */
+/**
+ * Thrown if the backend refuses the client's credentials or does not permit an operation. The operation had no effect.
+ * Correct the credentials or the permissions.
+ */
 public final class AccessDeniedException extends QuorateException {
 
     private static final long serialVersionUID = 1L;

@@ -5,30 +5,43 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backend could not be reached, or refused to serve. The operation did not happen, and a later retry may succeed.
+ * Thrown if the client cannot reach the backend, or if the backend cannot accept requests at the moment. The operation
+ * did not happen, and a later retry may succeed.
  */
 public final class BackendUnavailableException extends QuorateException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Why the backend does not serve. */
+    /** The reason why the backend is unavailable. */
     public enum Reason {
-        /** No member or server answered. */
+        /** None of the backend's servers answered. */
         UNREACHABLE,
-        /** Members answered, but too few of them to decide anything, or the database is a standby. Retry later. */
+        /**
+         * Too few of the backend's servers are available to form a majority, or the database is a read-only standby.
+         * Retry later.
+         */
         NO_QUORUM,
-        /** The backend protects itself. Retry later, and more slowly. */
+        /** The backend refuses requests because it is overloaded. Retry later, at a lower rate. */
         OVERLOADED,
-        /** The storage or the memory of the backend is nearly full. Free space, then retry. */
+        /** The storage or the memory of the backend is nearly full. Free up some space, then retry. */
         STORAGE_FULL,
-        /** All members show an older state than this session has seen, as after the restore of a backup. */
+        /**
+         * The data on all of the backend's servers is older than data that this session has already seen. This can
+         * happen after an operator has restored a backup.
+         */
         OLDER_STATE,
-        /** A restore or a move into the namespace is not complete. Retry later. */
+        /**
+         * An operator has begun to restore a backup or to move data into this namespace, and the data is not complete
+         * yet. Retry later.
+         */
         RESTORING,
-        /** The data of the namespace is moving or has moved to another backend, which the message names. */
+        /**
+         * The data of the namespace is moving or has moved to another backend. The exception's message names that
+         * backend.
+         */
         MOVED;
 
-        /** Returns whether a failure, such as that of a future, is an unavailable backend with this reason. */
+        /** Returns whether the given failure is a {@link BackendUnavailableException} with this reason. */
         public boolean isReasonOf(@Nullable Throwable failure) {
             return failure instanceof BackendUnavailableException unavailable && unavailable.reason == this;
         }
@@ -55,7 +68,7 @@ public final class BackendUnavailableException extends QuorateException {
         this.retryAfter = retryAfter;
     }
 
-    /** Returns why the backend does not serve. */
+    /** Returns why the backend is unavailable. */
     public Reason reason() {
         return reason;
     }

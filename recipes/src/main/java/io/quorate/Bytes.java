@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * An immutable sequence of bytes, the value of an entry.
+ * An immutable sequence of bytes, used as the value of an {@link Entry}.
  *
- * <p>An empty value and no value ({@code null} where a value is {@code @Nullable}) are different, and both survive.
+ * <p>An empty value is different from a missing value, which is {@code null}. The backend preserves this difference.
  */
 public final class Bytes {
 
@@ -19,7 +19,7 @@ public final class Bytes {
         this.bytes = bytes;
     }
 
-    /** Copies the array. */
+    /** Returns a value that contains a copy of the given bytes. */
     public static Bytes of(byte... bytes) {
         return bytes.length == 0 ? EMPTY : new Bytes(bytes.clone());
     }
@@ -54,7 +54,7 @@ public final class Bytes {
         return Arrays.hashCode(bytes);
     }
 
-    /** Names the length only: a value may be a secret and must not reach a log by accident. */
+    /** Returns a string that shows only the length, so that a secret value cannot reach a log by accident. */
     @Override
     public String toString() {
         return "Bytes[" + bytes.length + "]";

@@ -11,14 +11,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch of changes that happens as a whole if every guard holds, or not at all.
+ * A batch of changes that the backend applies completely or not at all. You can add {@linkplain Guard guards}, which
+ * are conditions that must all be met. This commit writes an entry only if the lock has not passed to another client:
  *
- * <p>Guards are judged on the state just before the commit; operations apply in order. All changes of one commit have
- * the same revision.
+ * <pre>{@code
+ * quorate.lock("orders/42").run(lease -> quorate.commit(Commit.builder()
+ *         .guard(lease.guard())
+ *         .create(Key.of("shipments/42"), Bytes.utf8("packed"))
+ *         .build()));
+ * }</pre>
  *
- * @param guards the conditions; a {@link Guard.AllOf} is taken apart
- * @param ops the changes, at least one; no key is changed twice, none is {@link Key#ROOT}, and none of the created keys
- *     has a segment that is reserved for tickets (see {@link io.quorate.spi.TicketName})
+ * <p>The backend checks the guards against the state just before the commit, and then applies the operations in order.
+ * All changes of one commit get the same {@linkplain CommitResult#revision() revision}.
+ *
+ * @param guards the conditions; if you combined guards with {@link Guard#allOf}, this list contains the individual
+ *     guards
+ * @param ops the changes, at least one. A commit must not change a key twice, or change {@link Key#ROOT}. Nor may it
+ *     create a key with a segment in the format of a {@link io.quorate.spi.TicketName}, because Quorate reserves those
+ *     names for the holders and waiters of locks
  */
 public record Commit(List<Guard> guards, List<Op> ops) {
 
@@ -67,7 +77,7 @@ public record Commit(List<Guard> guards, List<Op> ops) {
 
         private Builder() {}
 
-        /** Adds a condition. */
+        /** Adds a condition. If the condition is not met, the whole commit fails. */
         public Builder guard(Guard guard) {
             guards.add(requireNonNull(guard, "guard"));
             return this;
@@ -81,32 +91,40 @@ public record Commit(List<Guard> guards, List<Op> ops) {
             return this;
         }
 
-        /** Creates a persistent entry. */
+        /**
+         * Creates an entry and any missing parent entries. The entry stays until it is deleted. The commit fails if the
+         * key already exists.
+         */
         public Builder create(Key key, @Nullable Bytes value) {
             return op(new Op.Create(key, value, Op.Lifetime.PERSISTENT));
         }
 
-        /** Creates an entry that lives and dies with the committing session. */
+        /**
+         * Creates an entry that the backend deletes when this client's session ends. Such an entry cannot have
+         * children. The commit fails if the key already exists.
+         */
         public Builder createOwned(Key key, @Nullable Bytes value) {
             return op(new Op.Create(key, value, Op.Lifetime.SESSION));
         }
 
-        /** Replaces a value, whatever it was. */
+        /**
+         * Replaces the value of an entry, whatever its current value is. The commit fails if the key does not exist.
+         */
         public Builder update(Key key, @Nullable Bytes value) {
             return op(new Op.Update(key, value, Op.ANY_REVISION));
         }
 
-        /** Replaces a value if the entry is the one that was read. */
+        /** Replaces the value of an entry. The commit fails if the entry has changed since you read it. */
         public Builder update(Entry read, @Nullable Bytes value) {
             return op(new Op.Update(read.key(), value, read.modRevision()));
         }
 
-        /** Deletes an entry, whatever it was. */
+        /** Deletes an entry, whatever its value is. The commit fails if the key does not exist or has children. */
         public Builder delete(Key key) {
             return op(new Op.Delete(key, Op.ANY_REVISION));
         }
 
-        /** Deletes an entry if it is the one that was read. */
+        /** Deletes an entry. The commit fails if the entry has changed since you read it, or has children. */
         public Builder delete(Entry read) {
             return op(new Op.Delete(read.key(), read.modRevision()));
         }

@@ -3,8 +3,8 @@ package io.quorate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A commit did not happen, because the state of a key did not allow it. The {@link #reason()} says what was in the way,
- * and {@link #index()} names the guard or operation.
+ * Thrown if a guard or an operation of a {@link Commit} fails. The commit has changed nothing. {@link #reason()} says
+ * why it failed, and {@link #index()} identifies the guard or operation.
  */
 public final class CommitFailedException extends QuorateException {
 
@@ -12,25 +12,26 @@ public final class CommitFailedException extends QuorateException {
 
     /** The reason why a commit failed. */
     public enum Reason {
-        /** A guard did not hold: the lock, the leadership or the entry that it names has changed. */
+        /** The condition of a guard was not met. For example, you no longer hold the lock, or the entry has changed. */
         GUARD_FAILED,
-        /** An entry to create exists already. */
+        /** The commit tried to create an entry that already exists. */
         KEY_EXISTS,
-        /** An entry to update or delete does not exist. */
+        /** The commit tried to update or delete an entry that does not exist. */
         NO_SUCH_KEY,
-        /** An entry to update or delete is not at the expected revision. */
+        /** The commit tried to update or delete an entry that has changed since you read it. */
         UNEXPECTED_REVISION,
-        /** An entry to delete has children. */
+        /** The commit tried to delete an entry that has children. */
         HAS_CHILDREN,
-        /** An entry to create lies below one that a session owns, which cannot have children. */
+        /** The commit tried to create a child of an entry that a session owns. Such entries cannot have children. */
         PARENT_IS_OWNED,
         /**
-         * A queue holds an entry that this release does not understand. It may be the ticket of a newer release or of
-         * another program, and its owner may hold a grant.
+         * A queue, such as that of a lock, contains an entry that this version of Quorate does not understand. A newer
+         * version or another program may have created the entry, and may hold the lock. So this client does not join
+         * the queue.
          */
         FOREIGN_ENTRY;
 
-        /** Returns whether a failure, such as that of a future, is a failed commit with this reason. */
+        /** Returns whether the given failure is a {@link CommitFailedException} with this reason. */
         public boolean isReasonOf(@Nullable Throwable failure) {
             return failure instanceof CommitFailedException failed && failed.reason == this;
         }
@@ -126,20 +127,20 @@ public final class CommitFailedException extends QuorateException {
         return new CommitFailedException(reason, index, key, "operation " + index + " " + what);
     }
 
-    /** Returns what was in the way. */
+    /** Returns why the commit failed. */
     public Reason reason() {
         return reason;
     }
 
     /**
-     * Returns the position of the guard or operation that was in the way, counted from 0: in {@link Commit#guards()}
-     * for {@link Reason#GUARD_FAILED}, otherwise in {@link Commit#ops()}.
+     * Returns the position of the guard or operation that failed, counted from 0. For {@link Reason#GUARD_FAILED}, it
+     * is an index into {@link Commit#guards()}. Otherwise it is an index into {@link Commit#ops()}.
      */
     public int index() {
         return index;
     }
 
-    /** Returns the key whose state was in the way. */
+    /** Returns the key of the guard or operation that failed. */
     public Key key() {
         return key;
     }

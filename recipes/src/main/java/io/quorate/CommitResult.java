@@ -1,8 +1,9 @@
 package io.quorate;
 
 /**
- * A commit that happened.
+ * The result of a successful commit.
  *
- * @param revision its position in the total order: the {@code modRevision} of every entry it created or updated
+ * @param revision the commit's sequence number, which is greater than that of every earlier commit in the backend. This
+ *     number becomes the {@link Entry#modRevision()} of every entry that the commit created or updated
  */
 public record CommitResult(long revision) {}

@@ -8,17 +8,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key and what is stored under it, as of one revision.
+ * A key and its value, as the backend stored them at one moment.
  *
- * <p>Two states of a key are the same if and only if both revisions are: a key that was deleted and created again has
- * another {@code createRevision} even if its value is the same.
+ * <p>A <i>revision</i> is a number that rises with each commit. Two reads of a key saw the same state if, and only if,
+ * they agree in both {@code createRevision} and {@code modRevision}. A key that was deleted and created again has a new
+ * {@code createRevision}, even if its value is the same.
  *
- * @param key where it is stored
- * @param value what is stored; {@code null} for an entry without a value, such as a parent that was created implicitly
- * @param createRevision the revision of the commit that created it
- * @param modRevision the revision of the last commit that created or updated it; at least {@code createRevision}
- * @param owner the session with which it will vanish, or {@code null} if it is persistent
- * @param createdAt when it was created, by the backend's wall clock; for display, never for decisions
+ * @param key the key of the entry
+ * @param value the value; {@code null} if the entry has none. For example, a parent entry that the backend created
+ *     automatically has no value
+ * @param createRevision the revision of the commit that created the entry
+ * @param modRevision the revision of the last commit that created or updated the entry; at least {@code createRevision}
+ * @param owner the session that owns the entry, or {@code null} if the entry is persistent; the backend deletes the
+ *     entry when that session ends
+ * @param createdAt when the entry was created, by the backend's wall clock; use it only for display
  */
 public record Entry(
         Key key,
@@ -28,7 +31,7 @@ public record Entry(
         @Nullable SessionId owner,
         Instant createdAt) {
 
-    /** Checks the order of the revisions. */
+    /** Checks that {@code createRevision} is not greater than {@code modRevision}. */
     public Entry {
         if (createRevision > modRevision) {
             throw new IllegalArgumentException(
@@ -41,7 +44,7 @@ public record Entry(
         return Optional.ofNullable(value);
     }
 
-    /** Returns whether the entry lives and dies with a session. */
+    /** Returns whether a session owns this entry, so that the backend deletes the entry when the session ends. */
     public boolean isSessionOwned() {
         return owner != null;
     }

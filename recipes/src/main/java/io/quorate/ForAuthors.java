@@ -12,10 +12,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks an API for the authors of backends, recipes and tools. An application does not need it.
+ * Marks an API for the authors of backends, recipes and tools. Applications do not need such an API.
  *
- * <p>A minor release may change it, and a patch release keeps it compatible. On a type, the mark also covers its
- * members and nested types. An API with neither this mark nor {@link Incubating} is stable.
+ * <p>A minor release may change the API, but a patch release keeps it compatible. On a type, this annotation also
+ * covers the members and nested types. An API with neither this annotation nor {@link Incubating} is stable.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

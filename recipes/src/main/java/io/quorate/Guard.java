@@ -4,10 +4,13 @@ import io.quorate.internal.Printable;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A precondition of a {@link Commit}, which happens only if all its guards hold on the state just before it. */
+/**
+ * A condition of a {@link Commit}. The backend applies a commit only if all its guards are met just before the commit.
+ * Get a guard from {@link io.quorate.lease.Lease#guard()}, or from a static method of this interface.
+ */
 public sealed interface Guard {
 
-    /** Returns the key whose state is judged. */
+    /** Returns the key that this guard checks. */
     Key key();
 
     /**
@@ -81,25 +84,25 @@ public sealed interface Guard {
         return this instanceof AllOf all ? all.parts().stream().flatMap(Guard::flattened) : Stream.of(this);
     }
 
-    /** Returns a guard that holds while all of the given ones do. */
+    /** Returns a guard that requires all the given guards to be met. The list must not be empty. */
     static Guard allOf(List<Guard> guards) {
         return guards.size() == 1 ? guards.get(0) : new AllOf(guards);
     }
 
-    /** Returns a guard that holds while the key exists. */
+    /** Returns a guard that requires the key to exist. */
     static Guard exists(Key key) {
         return new Exists(key);
     }
 
-    /** Returns a guard that holds while the entry is the one that was read. */
+    /** Returns a guard that requires that the entry has been neither updated nor deleted since you read it. */
     static Guard unchanged(Entry entry) {
         return new Unchanged(entry.key(), entry.modRevision());
     }
 
     /**
-     * Returns a guard that holds while the entry is at the given revision.
+     * Returns a guard that requires the entry to be still at the given revision.
      *
-     * @param modRevision an {@link Entry#modRevision()}, such as one that was stored or sent elsewhere
+     * @param modRevision the {@link Entry#modRevision()} from an earlier read
      */
     static Guard unchanged(Key key, long modRevision) {
         return new Unchanged(key, modRevision);

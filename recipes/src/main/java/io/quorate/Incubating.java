@@ -12,11 +12,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks an API that is tested like the stable one, but may change or disappear in a minor release. These are the newer
- * recipes, and the types for operators and monitoring: {@link Admin}, status records and events.
+ * Marks an API that may change or disappear in a minor release. Such an API is tested in the same way as the stable
+ * API. This annotation is on the newer recipes, and on the types for operators and monitoring: {@link Admin}, status
+ * records and events.
  *
- * <p>A patch release keeps it compatible. On a type, the mark also covers its members and nested types. An API with
- * neither this mark nor {@link ForAuthors} is stable.
+ * <p>A patch release keeps the API compatible. On a type, this annotation also covers the members and nested types. An
+ * API with neither this annotation nor {@link ForAuthors} is stable.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

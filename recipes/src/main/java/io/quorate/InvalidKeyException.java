@@ -4,7 +4,7 @@ import static io.quorate.internal.Printable.printable;
 
 import io.quorate.internal.Printable;
 
-/** A key or the name of a recipe breaks the grammar of {@link Key}. The client has sent nothing. */
+/** Thrown if a key or a recipe's name is not valid. {@link Key} lists the rules. The client has sent no request. */
 public final class InvalidKeyException extends QuorateException {
 
     private static final long serialVersionUID = 1L;
@@ -13,9 +13,9 @@ public final class InvalidKeyException extends QuorateException {
     private final int position;
 
     /**
-     * Creates the exception for a string that is no key.
+     * Creates the exception for a string that is not a valid key.
      *
-     * @param written what the caller wrote, of which the message quotes the beginning
+     * @param written the invalid string; the message quotes its beginning
      * @param reason the rule that is broken
      * @param position where the first offending character is, counted from 0
      */
@@ -45,7 +45,7 @@ public final class InvalidKeyException extends QuorateException {
         return reason;
     }
 
-    /** Returns where, counted in characters from 0. */
+    /** Returns the position of the first invalid character, counted from 0. */
     public int position() {
         return position;
     }

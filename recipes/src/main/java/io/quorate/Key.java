@@ -6,30 +6,34 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The name of an entry: a path of segments separated by {@code /}.
+ * The name of an entry in the backend: a path of segments that are separated by {@code /}.
  *
- * <p>The grammar is the same on every backend, so that data can move between them:
+ * <pre>{@code
+ * Key order = Key.of("orders").child("42"); // "/orders/42"
+ * }</pre>
+ *
+ * <p>The rules for keys are the same on every backend, so that you can move data between backends:
  *
  * <ul>
- *   <li>no segment is empty, {@code .} or {@code ..}, and none is longer than {@value #MAX_SEGMENT_BYTES} bytes in
- *       UTF-8;
- *   <li>no character is U+0000–U+001F, U+007F–U+009F, U+D800–U+F8FF or U+FFF0–U+FFFF;
- *   <li>at most {@value #MAX_DEPTH} segments and {@value #MAX_BYTES} bytes in UTF-8 all in all;
- *   <li>the first segment is neither {@code zookeeper} nor {@code quorate}, which are reserved for the backends.
+ *   <li>A segment must not be empty, and must not be {@code "."} or {@code ".."}. It has at most
+ *       {@value #MAX_SEGMENT_BYTES} bytes in UTF-8.
+ *   <li>A key has at most {@value #MAX_DEPTH} segments, and at most {@value #MAX_BYTES} bytes in UTF-8.
+ *   <li>The first segment must not be {@code zookeeper} or {@code quorate}, which are reserved for the backends.
+ *   <li>The characters U+0000–U+001F, U+007F–U+009F, U+D800–U+F8FF and U+FFF0–U+FFFF are not allowed.
  * </ul>
  *
- * <p>The canonical form begins with {@code /}; the leading slash may be left out when a key is made. Keys are ordered
+ * <p>The canonical form of a key begins with a slash, which you can leave out when you create the key. Keys are ordered
  * by their canonical form.
  */
 public final class Key implements Comparable<Key> {
 
-    /** The most bytes a key may have in UTF-8, slashes included. */
+    /** The maximum length of a key in UTF-8 bytes, including its slashes. */
     public static final int MAX_BYTES = 1024;
 
-    /** The most segments a key may have. */
+    /** The maximum number of segments in a key. */
     public static final int MAX_DEPTH = 32;
 
-    /** The most bytes a segment may have in UTF-8. */
+    /** The maximum length of a segment in UTF-8 bytes. */
     public static final int MAX_SEGMENT_BYTES = 255;
 
     /** The key above all others. It can be listed and watched; it has no value and cannot be written. */
@@ -42,9 +46,9 @@ public final class Key implements Comparable<Key> {
     }
 
     /**
-     * Makes a key from its text, with or without the leading slash.
+     * Returns the key for a path, which you can write with or without the leading slash.
      *
-     * @throws InvalidKeyException naming the rule that is broken and where
+     * @throws InvalidKeyException if the path breaks a rule for keys; the exception names the rule and the position
      */
     public static Key of(String text) {
         if (text.equals("/")) {
@@ -59,7 +63,7 @@ public final class Key implements Comparable<Key> {
      * Returns the key of a child.
      *
      * @param segment one segment, without a slash
-     * @throws InvalidKeyException if the segment or the resulting key breaks the grammar
+     * @throws InvalidKeyException if the segment or the resulting key breaks a {@linkplain Key rule for keys}
      */
     public Key child(String segment) {
         int slash = segment.indexOf('/');
@@ -70,10 +74,10 @@ public final class Key implements Comparable<Key> {
     }
 
     /**
-     * Returns the key that is reached from this one by a relative path.
+     * Returns this key with a relative path appended.
      *
      * @param relative one or more segments; a leading slash is ignored
-     * @throws InvalidKeyException if the path or the resulting key breaks the grammar
+     * @throws InvalidKeyException if the path or the resulting key breaks a {@linkplain Key rule for keys}
      */
     public Key resolve(String relative) {
         String tail = relative.startsWith("/") ? relative : "/" + relative;
@@ -126,7 +130,7 @@ public final class Key implements Comparable<Key> {
         return !isRoot() && parent().orElseThrow().equals(parent);
     }
 
-    /** Returns the size of the canonical form in UTF-8. */
+    /** Returns the length of this key in UTF-8 bytes, including the leading slash. */
     public int sizeInBytes() {
         return KeyGrammar.utf8Length(path, 0, path.length());
     }

@@ -3,11 +3,14 @@ package io.quorate;
 import java.time.Duration;
 
 /**
- * A lock or a semaphore was not acquired in time, and the backend has confirmed that other callers hold it or wait for
- * it. The task that needed it has not begun. An outage of the backend never causes this exception.
+ * Thrown if a lock or a semaphore is still busy when your wait time has passed. The backend has confirmed that other
+ * callers hold the lock or wait for it. An outage never causes this exception. The task that needed the lock has not
+ * begun.
  *
- * <p>It also passes through the tasks of outer locks, so use {@link #lockName()} to learn which lock was busy. With the
- * Spring Boot starter, an HTTP caller gets the status 409, unless the application handles the exception.
+ * <p>If your task takes further locks, the exception can also come from one of those. {@link #lockName()} says which
+ * lock was busy.
+ *
+ * <p>With the Spring Boot starter, an HTTP caller gets the status 409, unless your application handles the exception.
  */
 public final class LockBusyException extends TimeoutExceededException {
 
@@ -34,8 +37,8 @@ public final class LockBusyException extends TimeoutExceededException {
     }
 
     /**
-     * Returns the name of the lock or semaphore, which is not escaped. For a multi-lock, it returns all names, sorted
-     * and separated by spaces.
+     * Returns the name of the lock or semaphore. Unlike the exception's message, the name can contain unescaped control
+     * characters. For a multi-lock, this method returns all names, sorted and separated by spaces.
      */
     public String lockName() {
         return lockName;

@@ -3,7 +3,8 @@ package io.quorate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write was sent, and the client could not learn its outcome: it happened once or not at all. Read before retrying.
+ * Thrown if the client has sent a write, but could not find out whether it succeeded. The write happened either once or
+ * not at all. Before you retry, read the data to find out whether the write happened.
  */
 public final class OutcomeUnknownException extends QuorateException {
 

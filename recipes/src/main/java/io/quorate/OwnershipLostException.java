@@ -4,8 +4,12 @@ import io.quorate.internal.Durations;
 import java.time.Duration;
 
 /**
- * A lease or a leadership has ended, or its deadline has passed without a renewal. Another client may hold it now, so
- * stop the work that needs it. Writes with its guard or its fencing token are safe.
+ * Thrown if you no longer hold a lock, permits or a leadership: the lease has ended, or the client could not renew it
+ * in time. Another client may be the holder now, so stop the work that needs the lease. Writes that are checked against
+ * the lease's guard or fencing token remain safe, because that check refuses a write that comes too late.
+ *
+ * <p>{@link io.quorate.lease.Lease#ensureHeld(Duration)} also throws this exception if the lease is still held but has
+ * too little time left.
  */
 public final class OwnershipLostException extends QuorateException {
 
@@ -13,7 +17,7 @@ public final class OwnershipLostException extends QuorateException {
 
     private final long token;
 
-    /** Creates the exception from what is lost, its fencing token, and why. */
+    /** Creates the exception from a description of the lost lease, its fencing token, and the cause of the loss. */
     public OwnershipLostException(String what, long token, String cause) {
         super(
                 Outcome.GONE,
@@ -48,7 +52,7 @@ public final class OwnershipLostException extends QuorateException {
                 token);
     }
 
-    /** Returns the fencing token of what is lost. */
+    /** Returns the fencing token of the lost lease. */
     public long token() {
         return token;
     }

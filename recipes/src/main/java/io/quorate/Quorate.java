@@ -56,23 +56,41 @@ import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
 /**
- * A client of a backend: the entry point to the recipes.
+ * The client through which your application uses locks, leader elections, live configuration and circuit breakers.
  *
- * <p>A client has one session at a time, and its leases end with that session. After the session has expired, the next
- * operation opens a new one. The old leases do not come back. Safe for use by many threads; an application needs one.
- * The threads that run your tasks and callbacks have the context class loader of the thread that opened the client.
+ * <pre>{@code
+ * try (Quorate quorate = Quorate.open("postgresql://app@localhost/shop")) {
+ *     quorate.lock("orders/42").run(lease -> shipOrder(42));
+ * }
+ * }</pre>
  *
- * <p>All clients that use the same name on the same backend and namespace share a recipe. The name of a lock, a
- * semaphore, a leadership, a configuration or a circuit breaker is any string that is not empty. The name of another
- * recipe is one or more key segments, such as {@code orders/42}. Any other name causes an {@link InvalidKeyException}.
+ * <p>Open one client when your application starts, and share it between your threads. The client is thread-safe.
  *
- * <p>Each stable recipe has one method here, with default settings. For other settings, use the builder of its
- * interface, as in {@code DistributedLock.builder("orders").suspensionPolicy(policy).build(quorate)}. Shards, task
- * queues, service discovery, latches and barriers are in {@code quorate-recipes-incubating}.
+ * <p><b>Recipes.</b> A <i>recipe</i> is a ready-made tool for coordination, such as a lock. Recipes keep their shared
+ * state in a <i>backend</i>, such as PostgreSQL or ZooKeeper. The methods of this class create each stable recipe with
+ * its default settings. For other settings, use the recipe's builder, such as {@link DistributedLock#builder}. Shards,
+ * task queues, service discovery, countdown latches and barriers are in the artifact
+ * {@code quorate-recipes-incubating}.
  *
- * <p>{@link #close()} releases all that is held, once the tasks of elections, jobs, shards and locks have ended. From
- * then on, each method of the client or of a recipe that begins work throws {@link SessionClosedException}, or fails
- * its future with it.
+ * <p><b>Names.</b> Clients share a recipe if they use the same name, backend and {@linkplain Builder#namespace
+ * namespace}. The name of a lock, a semaphore, a leader election, a leader latch, a configuration or a circuit breaker
+ * can be any string that is not empty. Other recipes need a name that consists of one or more {@linkplain Key key
+ * segments}, such as {@code orders/42}. An invalid name causes an {@link InvalidKeyException}.
+ *
+ * <p><b>Sessions.</b> The client has one <i>session</i> with the backend at a time, and renews it in the background. If
+ * the session {@linkplain Builder#sessionTimeout expires}, the client loses all its locks and leaderships. The next
+ * operation opens a new session, but the client does not get the lost locks and leaderships back.
+ *
+ * <p><b>Closing.</b> {@link #close()} waits a limited time for running tasks, and then releases everything that the
+ * client holds. After that, each method of the client or of a recipe that would begin work throws
+ * {@link SessionClosedException}, or fails its future with that exception.
+ *
+ * <p><b>Threads.</b> Your callbacks run on the {@linkplain Builder#callbackExecutor callback executor}. The threads
+ * that the client starts for your tasks and callbacks have the context class loader of the thread that opened the
+ * client.
+ *
+ * <p>An <i>event loop</i> is an internal thread that delivers the backend's answers. Some methods say that their future
+ * completes on an event loop. Code that you attach to such a future, for example with {@code thenRun}, must not block.
  */
 public final class Quorate implements RecipeHost, AutoCloseable {
 
@@ -104,18 +122,24 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         return builder().open(backend);
     }
 
-    /** Returns a builder for a client with other settings than the defaults, or one that does not wait to open. */
+    /**
+     * Returns a builder for a client. Use the builder to change the settings, or to open a client without waiting for
+     * the backend.
+     */
     public static Builder builder() {
         return new Builder();
     }
 
     /**
-     * Returns whether this client has a connection to its backend now, for a health check. Never waits. It is false
-     * once the backend has not confirmed the session for so long that it may have expired, even if the connection looks
-     * open. Use {@link io.quorate.lease.Lease#isHeld()} to check a lock.
+     * Returns whether this client is connected to its backend at the moment. This method never waits, so you can use it
+     * in a health check. To check whether you still hold a lock, use {@link io.quorate.lease.Lease#isHeld()} instead.
      *
-     * <p>If the client has no session, as after a lazy start or an expiry, this call begins to open one. So a later
-     * call sees the backend's return, even if the application is idle. A closed client is not connected.
+     * <p>Even if the connection looks open, the result is false once the backend has been silent for so long that the
+     * session may have expired. The result is also false if the client is closed.
+     *
+     * <p>If the client has no session, for example because the last one has expired, this call begins to open one in
+     * the background. So after an outage, a later call returns true again, even if your application does nothing else
+     * with the client.
      */
     public boolean isConnected() {
         Session session = context.openSession();
@@ -142,17 +166,22 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns the lock of the given name, without acquiring it. All clients that use the same name on the same backend
-     * and namespace compete for the same lock. {@link DistributedLock#builder} has the options.
+     * Returns the lock of the given name, without acquiring it. All clients that use the same name, backend and
+     * namespace compete for the same lock. To change its options, use {@link DistributedLock#builder}.
      */
     public DistributedLock lock(String name) {
         return DistributedLock.builder(name).build(this);
     }
 
     /**
-     * Returns this client's circuit breaker of the given name. It shares its trial calls with those of the same name,
-     * backend and namespace. If this client has none, starts one with the default options, or with those of Spring's
-     * properties. {@link CircuitBreaker#of} takes others, and says when this method waits.
+     * Returns this client's circuit breaker of the given name, and creates it on first use. Breakers with the same
+     * name, backend and namespace coordinate their trial calls, which test whether a failing service has recovered.
+     *
+     * <p>A new breaker gets the default options or, in Spring, the options from the application's properties. To pass
+     * other options, use {@link CircuitBreaker#of}.
+     *
+     * <p>When the client creates its first breaker, this method can block while it reads whether an operator has forced
+     * any breaker open or closed. {@link CircuitBreaker#of} describes the time limit.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -161,48 +190,51 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns the read-write lock of the given name, with default options. {@link DistributedReadWriteLock#builder} has
-     * the others.
+     * Returns the read-write lock of the given name, without acquiring it. To change its options, use
+     * {@link DistributedReadWriteLock#builder}.
      */
     public DistributedReadWriteLock readWriteLock(String name) {
         return DistributedReadWriteLock.builder(name).build(this);
     }
 
     /**
-     * Returns the semaphore of the given name, with default options. {@link DistributedSemaphore#builder} has more.
+     * Returns the semaphore of the given name, without acquiring a permit. To change its options, use
+     * {@link DistributedSemaphore#builder}.
      *
-     * @param permits how many permits there are, unless they are {@linkplain DistributedSemaphore#setPermits
-     *     overridden}
-     * @throws IllegalArgumentException if there are fewer than 1
+     * @param permits the total number of permits, unless {@link DistributedSemaphore#setPermits} overrides it
+     * @throws IllegalArgumentException if {@code permits} is less than 1
      */
     public DistributedSemaphore semaphore(String name, int permits) {
         return DistributedSemaphore.builder(name, permits).build(this);
     }
 
     /**
-     * Returns the locks of the given names as one, with default options. {@link DistributedLock#multiBuilder} has the
-     * others.
+     * Returns a multi-lock, which acquires and releases the locks of the given names together. To change its options,
+     * use {@link DistributedLock#multiBuilder}.
      *
-     * @param names the names of locks as for {@link #lock(String)}, at least one, in any order
-     * @throws IllegalArgumentException if there is no name, or the same twice
+     * @param names one or more names, in any order; each refers to the same lock as in {@link #lock(String)}
+     * @throws IllegalArgumentException if {@code names} is empty or contains a name twice
      */
     public Acquirable<LockLease> multiLock(Collection<String> names) {
         return DistributedLock.multiBuilder(names).build(this);
     }
 
     /**
-     * Returns a latch that is not started: call {@link LeaderLatch#start()}, or it never leads. It has the default
-     * options, and competes with all clients that use the same name on the same backend and namespace.
+     * Returns a leader latch that is not started yet. Call {@link LeaderLatch#start()}, or the latch never becomes the
+     * leader. The latch has the default options, and competes with all clients that use the same name, backend and
+     * namespace.
      */
     public LeaderLatch leaderLatch(String name) {
         return LeaderLatch.builder(name).build(this);
     }
 
     /**
-     * Starts an election in the background, which runs the task again in each term of this client. A task that returns
-     * hands over. The election competes with all clients that use the same name on the same backend and namespace,
-     * latches included, until it or the client is closed. {@link LeaderElection#builder} has the options, and builds an
-     * election that you start later.
+     * Starts a leader election in the background, and runs your task each time this client becomes the leader. When the
+     * task returns, the client gives up the leadership and becomes a candidate again.
+     *
+     * <p>The election competes with all elections and leader latches that use the same name, backend and namespace. It
+     * continues until you close the election or the client. To change its options or to start it later, use
+     * {@link LeaderElection#builder}.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -213,11 +245,14 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Starts a watcher of the leader that has no state yet, so call {@link Watcher#await(Duration)} first. The first
-     * candidate in the queue leads, or is about to. Use the answer for display and for requests to the leader; it
-     * proves nothing. The watcher begins at once, see {@link Watcher}.
+     * Starts watching which client is the leader, without becoming a candidate. The watcher reads in the background, so
+     * call {@link Watcher#await(Duration)} before you use its state.
      *
-     * @param name the name of a leadership, as for {@link #leaderLatch(String)}
+     * <p>The watcher reports the first candidate in the queue. That candidate leads or is about to lead. Use this
+     * information for display, or to send requests to the leader. The information can be out of date, so the candidate
+     * may no longer lead.
+     *
+     * @param name the name of the leader election or {@linkplain #leaderLatch(String) leader latch}
      * @throws SessionClosedException if this client is closed
      */
     public Watcher<Optional<Contender>> watchLeader(String name) {
@@ -225,12 +260,11 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Joins a group. Returns at once, see {@link Membership#state()}; the membership lasts until it or the client is
-     * closed.
+     * Joins a group in the background, and returns at once. {@link Membership#state()} shows whether the client has
+     * joined. The client stays a member until you close the membership or the client.
      *
-     * @param data what this member says about itself, such as its address; at most {@value Membership#MAX_DATA_BYTES}
-     *     bytes
-     * @throws TooLargeException if there is more data
+     * @param data information about this member, such as its address; at most {@value Membership#MAX_DATA_BYTES} bytes
+     * @throws TooLargeException if {@code data} exceeds that size
      * @throws SessionClosedException if this client is closed
      */
     public Membership joinGroup(String name, Bytes data) {
@@ -238,7 +272,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Watches the members of a group, without being one. The watcher begins at once, see {@link Watcher}.
+     * Starts watching the members of a group, without joining it. The watcher reads in the background, so call
+     * {@link Watcher#await(Duration)} before you use its state.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -247,9 +282,12 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Starts a job that runs once for each due time in the whole cluster, with default options. Returns at once. Call
-     * it on every instance: all jobs of the same name on the same backend and namespace share the runs, until they or
-     * their clients are closed. {@link ScheduledJob#builder} has the options, and builds a job that you start later.
+     * Starts a scheduled job in the background, and returns at once. Each time the job is due, one instance of your
+     * application runs the task.
+     *
+     * <p>Call this method on every instance. Instances that use the same name, backend and namespace take part in the
+     * same job. An instance takes part until you close its job or its client. To change the job's options or to start
+     * it later, use {@link ScheduledJob#builder}.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -260,8 +298,9 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns the means to pause, resume or trigger a job that any client has started. This client does not take part.
-     * Each change fails with {@link IllegalArgumentException} if no client has ever started a job of this name.
+     * Returns an object with which you can pause, resume or trigger a job that any client has started. This call does
+     * not make this client run the job. If no client has ever started a job of this name, each of those actions fails
+     * with {@link IllegalArgumentException}.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -280,8 +319,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns the number of the given name, which all clients on the same backend and namespace share. It is 0 at
-     * first.
+     * Returns the counter of the given name, which all clients on the same backend and namespace share. Its initial
+     * value is 0.
      */
     public DistributedAtomicLong atomicLong(String name) {
         return DistributedAtomicLong.of(this, name);
@@ -290,31 +329,39 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     /**
      * Returns the value of the given name, which all clients on the same backend and namespace share.
      *
-     * @param initial the value until a client changes it, and again after its entry was deleted
+     * @param initial the value to use while the backend stores none: before the first change, and after the stored
+     *     value was deleted
      */
     public <T> AtomicValue<T> atomicValue(String name, ValueCodec<T> codec, T initial) {
         return AtomicValue.of(this, name, codec, initial);
     }
 
     /**
-     * Returns a generator of ids that are unique among all clients that use the same name on the same backend and
-     * namespace. To continue ids from another source, use {@link IdGenerator#of}.
+     * Returns a generator of ids that are unique among all clients that use the same name, backend and namespace. If
+     * another system has already issued ids, use {@link IdGenerator#of} to make the new ids start above them.
      */
     public IdGenerator idGenerator(String name) {
         return IdGenerator.of(this, name, 0);
     }
 
     /**
-     * Waits for the values of a configuration, and then watches them until the watcher or the client is closed. Keep
-     * the watcher, and read from it each time you need a value, as in {@code config.current().value().getInt("size",
-     * 8)}. A configuration that is not published has no keys.
+     * Waits for the values of a configuration, and then keeps them up to date until you close the watcher or the
+     * client. Keep the watcher, and read from it each time you need a value:
      *
-     * <p>This watcher accepts each update. For rules, or to start without the backend, use
+     * <pre>{@code
+     * ConfigWatcher<ConfigEntries> config = quorate.watchConfig("pool");
+     * int size = config.current().value().getInt("size", 8);
+     * }</pre>
+     *
+     * <p>If the configuration has not been published yet, the watcher reports an empty configuration.
+     *
+     * <p>This watcher accepts every update. To validate updates, or to start while the backend is down, use
      * {@link ConfigWatcher#builder(String, ConfigCodec)} with {@link ConfigCodec#raw()}.
      *
-     * @throws TimeoutExceededException if the backend did not answer within the operation timeout; nothing is watched
+     * @throws TimeoutExceededException if the backend did not answer within the operation timeout; no watcher is left
+     *     running
      * @throws SessionClosedException if this client is closed
-     * @throws InterruptedException if the thread is interrupted while it waits; nothing is watched
+     * @throws InterruptedException if the thread is interrupted while it waits; no watcher is left running
      */
     public ConfigWatcher<ConfigEntries> watchConfig(String name) throws InterruptedException {
         ConfigWatcher<ConfigEntries> watcher =
@@ -329,20 +376,32 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Waits for the backend's first answer about a configuration, and then watches it until the watcher or the client
-     * is closed. If there is a valid value, {@link ConfigWatcher#current()} returns it at once. A missing or invalid
-     * configuration neither delays nor fails this call, so you can watch first and publish afterwards.
+     * Reads a configuration into a record, and keeps it up to date until you close the watcher or the client.
      *
-     * <p>If the backend does not answer within the operation timeout, this method returns a watcher that keeps trying.
-     * If the record has defaults for all its components, the wait also ends as soon as an attempt to connect has
-     * failed. Use {@link ConfigWatcher#await(Duration)} to insist on a value. {@link ConfigWatcher#builder} never
-     * waits, and has further settings.
+     * <pre>{@code
+     * record Pool(int size) {}
      *
-     * @param type the record that the keys are {@linkplain io.quorate.config.ConfigCodec#ofRecord decoded} to
-     * @throws IllegalArgumentException if the type is no such record; a Kotlin data class needs a codec for Jackson
+     * ConfigWatcher<Pool> config = quorate.watchConfig("pool", Pool.class);
+     * int size = config.current().value().size();
+     * }</pre>
+     *
+     * <p>This method waits for the backend's first answer. If the configuration is valid, you can read it with
+     * {@link ConfigWatcher#current()} as soon as this method has returned. A missing or invalid configuration neither
+     * delays nor fails this call, so you can watch first and publish afterwards. If you cannot continue without a
+     * value, call {@link ConfigWatcher#await(Duration)}.
+     *
+     * <p>If the backend does not answer within the operation timeout, this method returns anyway, and the watcher keeps
+     * trying in the background. If every component of the record has a default value, this method stops waiting at the
+     * first failed attempt to connect. To start a watcher without waiting, or with other settings, use
+     * {@link ConfigWatcher#builder}.
+     *
+     * @param type the record class into which Quorate {@linkplain io.quorate.config.ConfigCodec#ofRecord decodes} the
+     *     configuration
+     * @throws IllegalArgumentException if {@code type} is not a record that Quorate can decode; a Kotlin data class
+     *     needs a Jackson codec
      * @throws SessionClosedException if this client is closed
-     * @throws IllegalStateException if it is called on an event loop
-     * @throws InterruptedException if the thread is interrupted while it waits; nothing is watched
+     * @throws IllegalStateException if you call this method from the client's internal event-loop thread
+     * @throws InterruptedException if the thread is interrupted while it waits; no watcher is left running
      */
     public <T> ConfigWatcher<T> watchConfig(String name, Class<T> type) throws InterruptedException {
         ConfigWatcher<T> watcher = ConfigWatcher.builder(name, type).start(this);
@@ -361,10 +420,13 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Commits, and waits at most for the operation timeout. With the guard of a lease this is a guarded write.
+     * Applies a batch of changes to the backend atomically. Waits at most for the {@linkplain Builder#operationTimeout
+     * operation timeout}. To write only while you hold a lock, add the {@linkplain io.quorate.lease.Lease#guard() guard
+     * of your lease} to the commit.
      *
-     * @throws CommitFailedException if it certainly did not happen, naming the guard or operation in the way
-     * @throws OutcomeUnknownException if the time was over or the session ended, and the commit may have happened
+     * @throws CommitFailedException if a guard or an operation failed; nothing was changed, and the exception says
+     *     which one failed
+     * @throws OutcomeUnknownException if the call timed out or the session ended; the commit may have happened
      * @throws InterruptedException if the thread is interrupted while it waits; the commit may have happened
      */
     public CommitResult commit(Commit commit) throws InterruptedException {
@@ -374,8 +436,9 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Commits without blocking. The future completes on the callback executor, and fails as {@link #commit} does.
-     * Cancelling it prevents the commit only if that was not sent yet.
+     * Applies a batch of changes as {@link #commit} does, without blocking. The future completes on the callback
+     * executor, and fails with the same exceptions. Cancelling the future prevents the commit only if the client has
+     * not sent it yet.
      */
     public CompletableFuture<CommitResult> commitAsync(Commit commit) {
         requireNonNull(commit, "commit");
@@ -387,9 +450,10 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Reads the latest value of a key, and waits at most for the operation timeout.
+     * Reads the latest entry of a key from the backend.
      *
-     * @throws TimeoutExceededException if the time was over
+     * @return the entry, or empty if the key does not exist
+     * @throws TimeoutExceededException if the backend did not answer within the operation timeout
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public Optional<Entry> get(Key key) throws InterruptedException {
@@ -404,9 +468,11 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Watches an entry and everything below it. The state is the map of these entries, which the watcher copies for
-     * each change: use it for hundreds of entries, not for many thousands. The watcher begins at once and survives the
-     * expiry of a session, see {@link Watcher}.
+     * Starts watching a key and all keys below it. The watcher reads in the background, so call
+     * {@link Watcher#await(Duration)} before you use its state. The watcher keeps working after a session has expired.
+     *
+     * <p>The state is a map of all these entries, and the watcher copies that map for each change. So use this method
+     * for hundreds of entries, but not for many thousands.
      *
      * @param key any key, which need not exist
      * @throws SessionClosedException if this client is closed
@@ -416,24 +482,36 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Closes the client without blocking: everything it holds is released, and all its waiters stop waiting.
-     * Idempotent. The future completes when the session is closed.
+     * Closes the client as {@link #close()} does, without blocking. The client releases everything that it holds, and
+     * ends the calls that are still waiting, for example for a lock. The future completes when the session is closed.
+     * You can call this method more than once.
      */
     public CompletableFuture<Void> closeAsync() {
         return lifecycle.closeAsync();
     }
 
     /**
-     * Closes the client as {@link #closeAsync()} does and waits for its threads to end: for the tasks of elections as
-     * long as their {@linkplain LeaderElection.Builder#closeTimeout close timeout}, for registrations as long as their
-     * drain time, and for anything else that still runs until the operation timeout is over. It interrupts the tasks of
-     * {@link Acquirable#run}, and releases their locks after them. It also waits up to half of the operation timeout
-     * for the locks that other running threads have acquired; a lease from {@code acquire} is lost first, which tells
-     * its holder to stop.
+     * Stops the client's work, releases everything that the client holds, and waits for the client's threads to end.
+     * Work that is still running gets a limited time to finish, in this order:
      *
-     * <p>Callable from any thread; from a callback, a task or an event loop it does not wait. With the backend down it
-     * returns after the connection timeout at most; the backend then frees what was held when the session expires
-     * there.
+     * <ul>
+     *   <li>The task of an election, a job or a shard gets its recipe's {@linkplain LeaderElection.Builder#closeTimeout
+     *       close timeout}. A service that is registered for service discovery gets its drain time to finish its
+     *       requests.
+     *   <li>The client interrupts the tasks that you passed to {@link Acquirable#run}, and releases each lock when its
+     *       task has ended. This step and the next together take at most the {@linkplain Builder#operationTimeout
+     *       operation timeout}.
+     *   <li>Other running threads that still hold locks get up to half of the operation timeout to release them. To
+     *       tell those threads to stop, the client marks the leases that {@code acquire} returned as lost.
+     *   <li>Any other work on the client's threads, such as a callback, gets the rest of the operation timeout, counted
+     *       from the start of this call.
+     * </ul>
+     *
+     * <p>You can call this method from any thread, and more than once. If you call it from a callback, a task or an
+     * event loop, it begins to close the client and returns without waiting.
+     *
+     * <p>If the backend is down, this method stops waiting for an answer after the backend's connection timeout at the
+     * latest. The backend then frees the client's locks when the session expires.
      */
     @Override
     public void close() {
@@ -441,9 +519,17 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Collects the settings of a client and opens it. A builder may open several clients. Not thread-safe.
+     * Collects the settings of a client and opens it.
      *
-     * <p>A setter throws {@link IllegalArgumentException} if its value is out of range.
+     * <pre>{@code
+     * Quorate quorate = Quorate.builder()
+     *         .ownerName("shop-1")
+     *         .sessionTimeout(Duration.ofSeconds(20))
+     *         .open("postgresql://app@localhost/shop");
+     * }</pre>
+     *
+     * <p>A setter throws {@link IllegalArgumentException} if its value is out of range. One builder can open several
+     * clients. The builder is not thread-safe.
      */
     public static final class Builder {
 
@@ -475,9 +561,11 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         }
 
         /**
-         * Sets the name of the client, as people see it in the queue of a lock: 1 to 128 characters without control
-         * characters. The default contains the process id only, which is the same in many containers; set the name of
-         * the instance to tell them apart.
+         * Sets the name under which this client appears, for example among the holders and waiters of a lock. The
+         * default name is based only on the process id, which is the same in many containers. To tell your instances
+         * apart, pass a name such as the host name.
+         *
+         * @param name 1 to 128 characters, without control characters
          */
         public Builder ownerName(String name) {
             session =
@@ -486,8 +574,20 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         }
 
         /**
-         * Sets how long the backend keeps what the client owns without a sign of life; positive. The default is 15
-         * seconds, and 30 on ZooKeeper. If ZooKeeper grants less, the client takes that and logs a warning.
+         * Sets the session timeout. If the backend hears nothing from the client for this long, it ends the client's
+         * session and frees the client's locks. The default is 15 seconds, or 30 seconds on ZooKeeper. With a longer
+         * timeout, a holder survives longer outages, but other clients wait longer after a crash.
+         *
+         * <p>The timeout must be positive and within the backend's range. If it is outside that range, opening the
+         * client throws {@link IllegalArgumentException}.
+         *
+         * <ul>
+         *   <li>PostgreSQL: 500 milliseconds to 1 minute.
+         *   <li>The embedded quorum: 100 milliseconds to 1 minute.
+         *   <li>ZooKeeper: 4 seconds to 1 day, unless you change the backend's options {@code minSessionTimeout} and
+         *       {@code maxSessionTimeout}. If the server grants a shorter timeout than you asked for, the client uses
+         *       the shorter one and logs a warning.
+         * </ul>
          */
         public Builder sessionTimeout(Duration timeout) {
             session = session.toBuilder()
@@ -497,8 +597,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         }
 
         /**
-         * Sets how long a blocking operation without a timeout of its own waits for the backend; positive. The default
-         * is 10 seconds.
+         * Sets how long a blocking operation waits for the backend to answer, unless the operation has a timeout of its
+         * own. The timeout must be positive. The default is 10 seconds.
          */
         public Builder operationTimeout(Duration timeout) {
             if (timeout.isNegative() || timeout.isZero()) {
@@ -509,7 +609,10 @@ public final class Quorate implements RecipeHost, AutoCloseable {
             return this;
         }
 
-        /** Sets the key below which all keys of the client live. By default there is none. */
+        /**
+         * Sets a prefix for all keys of this client, so that several applications can use one backend without sharing
+         * their locks and other recipes. By default, the client adds no prefix.
+         */
         public Builder namespace(Key namespace) {
             session = session.toBuilder()
                     .namespace(requireNonNull(namespace, "namespace"))
@@ -529,10 +632,13 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         }
 
         /**
-         * Sets the executor that runs callbacks and completes the futures of recipes. The client never shuts it down.
-         * By default the client uses daemon threads of its own. A callback that blocks then delays only the callbacks
-         * of its own recipe. Once 4,096 events wait for a listener, it misses the oldest ones, and the client logs a
-         * warning.
+         * Sets the executor that runs your callbacks and completes the futures of recipes. The client never shuts this
+         * executor down.
+         *
+         * <p>By default, the client uses its own daemon threads. With that default, a callback that blocks delays only
+         * the callbacks of the same recipe.
+         *
+         * <p>If a slow listener falls 4,096 events behind, the client drops the oldest events and logs a warning.
          */
         public Builder callbackExecutor(Executor executor) {
             callbackExecutor = Optional.of(executor);
@@ -547,19 +653,28 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         }
 
         /**
-         * Opens a client on the backend that a URI names. The backend is closed with the client.
+         * Opens a client on the backend that a URI names, and waits until the client has a session. Closing the client
+         * also closes the backend. The URI's scheme selects the backend:
          *
-         * <p>{@code member:quorate.properties} starts this process's member of your own quorum. The rest of the URI is
-         * the path of the member's properties file, without escapes: absolute, or relative to the working directory.
-         * The call waits until a majority of the members runs, or all members of a new cluster. It waits for
-         * {@code start.timeout} if the file sets that, and otherwise for 5 minutes. If the call fails, it stops the
-         * member. Closing the client releases what it holds, and then stops the member. So keep the client open for as
-         * long as the process runs: the other members need this one for their majority.
+         * <ul>
+         *   <li>{@code postgresql://app@localhost/shop} connects to PostgreSQL.
+         *   <li>{@code zookeeper://host1:2181,host2:2181/namespace} connects to ZooKeeper.
+         *   <li>{@code embedded:} starts a private backend inside this process, so the client's locks are not shared
+         *       with other clients. To share them, {@linkplain #open(Backend) open} each client on a backend of the
+         *       same {@code EmbeddedEnsemble}.
+         *   <li>{@code member:quorate.properties} makes this process a member of your own <i>quorum</i>: a group of
+         *       processes that store the state themselves.
+         * </ul>
          *
-         * <p>Each call with {@code embedded:} makes a quorum in this process for this client alone: two such clients do
-         * not exclude each other. To share a quorum, {@linkplain #open(Backend) open} them on backends of one ensemble.
+         * <p>After {@code member:}, write the path of the member's properties file, without URI escapes. The path can
+         * be absolute, or relative to the working directory. The call waits until a majority of the members is running.
+         * When a cluster starts for the first time, the call waits for all members. It waits up to 5 minutes, unless
+         * the file sets {@code start.timeout}. If the call fails, it stops the member.
          *
-         * @param uri for example {@code zookeeper://host1:2181,host2:2181/namespace}, or {@code embedded:}
+         * <p>Closing a {@code member:} client releases its locks and then stops the member. So keep that client open
+         * for as long as the process runs: the other members need this member for their majority.
+         *
+         * @param uri the backend's URI, as in the examples above
          * @throws IllegalArgumentException if the URI is malformed, its backend is not on the class path, or a member's
          *     file is missing or not valid
          * @throws BackendUnavailableException if no session opens within the connection timeout of the backend, or a
@@ -582,9 +697,10 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         }
 
         /**
-         * Opens a client on a backend, which stays the caller's to close.
+         * Opens a client on a backend that you have created, and waits until the client has a session. Closing the
+         * client does not close the backend, so close the backend yourself.
          *
-         * @throws IllegalArgumentException if the session timeout is outside the range of the backend's options
+         * @throws IllegalArgumentException if the session timeout is outside the range that the backend allows
          * @throws BackendUnavailableException if no session opens within the connection timeout of the backend
          * @throws InterruptedException if the thread is interrupted while it waits
          */
@@ -594,8 +710,11 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         }
 
         /**
-         * Opens a client as {@link #open(Backend)} does, without blocking. The future completes on the event loop of
-         * the first session. It waits only for the connection timeout, also for the quorum of a {@code member:} URI.
+         * Opens a client as {@link #open(Backend)} does, without blocking. The future completes on the session's event
+         * loop, which is an internal thread. Code that you attach to the future must not block that thread.
+         *
+         * <p>The future fails if no session opens within the backend's connection timeout. Unlike {@code open}, this
+         * method gives a {@code member:} backend no extra time for the other members to start.
          */
         public CompletableFuture<Quorate> openAsync(Backend backend) {
             Quorate quorate = openLazily(backend);
@@ -603,18 +722,20 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         }
 
         /**
-         * Creates a client without waiting for the backend, which need not be up: the first operation opens the
-         * session. A watcher of a configuration keeps trying and meanwhile runs on its last good file; everything else
-         * fails with {@link BackendUnavailableException} until the backend can be reached. The backend is closed with
-         * the client.
+         * Creates a client without waiting for the backend, so that your application can start while the backend is
+         * down. The first operation opens the session. Closing the client also closes the backend.
          *
-         * <p>With a {@code member:} URI, this call starts the member and waits until it has read its directory. It does
-         * not wait for the other members.
+         * <p>Until the backend can be reached, operations fail with {@link BackendUnavailableException}. A
+         * configuration watcher keeps trying instead. If the watcher has saved a valid configuration in a local file,
+         * its <i>last good file</i>, it uses that configuration in the meantime.
+         *
+         * <p>With a {@code member:} URI, this call starts the member and waits until the member has read its data
+         * directory. The call does not wait for the other members.
          *
          * @throws IllegalArgumentException if the URI is malformed, its backend is not on the class path, or a member's
          *     file is missing or not valid
-         * @throws QuorateException if a member cannot use its port or its directory, or the thread is interrupted while
-         *     the member starts; it still is then
+         * @throws QuorateException if a member cannot use its port or its directory, or if the thread is interrupted
+         *     while the member starts; the thread's interrupt flag then stays set
          */
         public Quorate openLazily(String uri) {
             Backend backend = Backends.create(uri);
@@ -627,10 +748,10 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         }
 
         /**
-         * Creates a client without waiting for the backend, which stays the caller's to close. See
-         * {@link #openLazily(String)}.
+         * Creates a client without waiting for the backend, as {@link #openLazily(String)} does. Closing the client
+         * does not close the backend, so close the backend yourself.
          *
-         * @throws IllegalArgumentException if the session timeout is outside the range of the backend's options
+         * @throws IllegalArgumentException if the session timeout is outside the range that the backend allows
          */
         public Quorate openLazily(Backend backend) {
             return new Quorate(new ClientLifecycle(backend, false, settings()).start());

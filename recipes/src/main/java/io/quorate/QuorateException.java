@@ -5,10 +5,20 @@ import static io.quorate.internal.Printable.printable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The root of all failures that Quorate reports.
+ * The base class of Quorate's exceptions, which are all unchecked. Each message says what happened and what to do next.
+ * {@link #outcome()} says whether the failed operation may have taken effect:
  *
- * <p>{@link #outcome()} tells the caller whether the operation took effect. Each message says what happened and what to
- * do next.
+ * <pre>{@code
+ * try {
+ *     quorate.commit(commit);
+ * } catch (QuorateException e) {
+ *     if (e.outcome() == QuorateException.Outcome.UNKNOWN) {
+ *         checkWhetherTheOrderWasStored();
+ *     } else {
+ *         throw e;
+ *     }
+ * }
+ * }</pre>
  */
 public abstract class QuorateException extends RuntimeException {
 
@@ -18,7 +28,7 @@ public abstract class QuorateException extends RuntimeException {
     public enum Outcome {
         /** The operation certainly had no effect. */
         DID_NOT_HAPPEN,
-        /** The operation may or may not have had its effect: read before retrying. */
+        /** The operation may or may not have taken effect. Read the data to find out before you retry. */
         UNKNOWN,
         /** The session or lease that the operation needed has ended. */
         GONE
@@ -27,16 +37,16 @@ public abstract class QuorateException extends RuntimeException {
     private final Outcome outcome;
 
     /**
-     * Creates an exception whose message escapes foreign text.
+     * Creates an exception, and escapes unprintable characters in its message so that it is safe to log.
      *
-     * @param message what happened and what to do next, without secrets; foreign text in it is escaped
+     * @param message what happened and what to do next; it must not contain secrets
      */
     protected QuorateException(Outcome outcome, String message, @Nullable Throwable cause) {
         super(printable(message), cause);
         this.outcome = outcome;
     }
 
-    /** Returns what the caller may conclude. */
+    /** Returns what you can conclude about the effect of the failed operation. */
     public final Outcome outcome() {
         return outcome;
     }

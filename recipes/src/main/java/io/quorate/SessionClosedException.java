@@ -2,17 +2,17 @@ package io.quorate;
 
 import org.jspecify.annotations.Nullable;
 
-/** The session was closed by this client; nothing that it owned exists any more. */
+/** Thrown if you use a client or a session that has been closed. The session's locks and other entries are gone. */
 public final class SessionClosedException extends QuorateException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Creates the exception with a message of its own, for a client that is closed as a whole. */
+    /** Creates the exception for a closed client, with the given message. */
     public SessionClosedException(String message) {
         this(message, null);
     }
 
-    /** Creates the exception with a message of its own, for a client whose backend refuses to open a session. */
+    /** Creates the exception for a client whose backend refuses to open a session, with the given message and cause. */
     public SessionClosedException(String message, @Nullable Throwable cause) {
         super(Outcome.GONE, message, cause);
     }

@@ -1,6 +1,9 @@
 package io.quorate;
 
-/** The backend has ended the session; nothing that it owned exists any more. Open a new one. */
+/**
+ * Thrown if the backend has ended the client's session. The locks and entries that the session owned are gone. A
+ * {@link Quorate} client opens a new session for its next operation.
+ */
 public final class SessionExpiredException extends QuorateException {
 
     private static final long serialVersionUID = 1L;

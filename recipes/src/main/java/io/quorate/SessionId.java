@@ -1,7 +1,7 @@
 package io.quorate;
 
 /**
- * The identity of a session, unique among all sessions of a backend's ensemble.
+ * Identifies a client's session. The id is unique among all sessions of the same backend service.
  *
  * @param value the number that the backend gave the session
  */

@@ -1,12 +1,14 @@
 package io.quorate;
 
-/** Something that lasts until it is closed, such as a registered callback or a pending timer. */
+/** A handle with which you remove a registered callback or cancel a pending timer. */
 @FunctionalInterface
 public interface Subscription extends AutoCloseable {
 
     /**
-     * Ends it. Idempotent and callable by any thread. When called on the event loop nothing more is delivered after it
-     * returns; elsewhere a delivery that is already under way may still finish.
+     * Ends the subscription. You can call this method from any thread, and more than once.
+     *
+     * <p>A callback that is already being delivered may still finish after this method returns. However, if you call
+     * this method from the client's internal event-loop thread, nothing more is delivered after it returns.
      */
     @Override
     void close();

@@ -1,6 +1,9 @@
 package io.quorate;
 
-/** A request exceeds one of the backend's {@link io.quorate.spi.Capabilities}. Nothing happened. */
+/**
+ * Thrown if a request exceeds a size limit, such as the number of bytes in a value or the number of operations in a
+ * commit. The request had no effect. {@link io.quorate.spi.Capabilities} describes the backend's limits.
+ */
 public final class TooLargeException extends QuorateException {
 
     private static final long serialVersionUID = 1L;
@@ -8,7 +11,7 @@ public final class TooLargeException extends QuorateException {
     private final long limit;
     private final long actual;
 
-    /** Creates the exception from what was measured, the most that is allowed, and how much it was. */
+    /** Creates the exception from a description of what was counted, the limit, and the actual count. */
     public TooLargeException(String what, long limit, long actual) {
         super(
                 Outcome.DID_NOT_HAPPEN,
@@ -18,12 +21,12 @@ public final class TooLargeException extends QuorateException {
         this.actual = actual;
     }
 
-    /** Returns the most that is allowed. */
+    /** Returns the limit that was exceeded. The exception's message names the unit. */
     public long limit() {
         return limit;
     }
 
-    /** Returns how much it was. */
+    /** Returns the actual size, in the same unit as {@link #limit()}. */
     public long actual() {
         return actual;
     }

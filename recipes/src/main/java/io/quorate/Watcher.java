@@ -6,36 +6,44 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Follows a state that all clients of a backend share, such as the members of a group.
+ * Keeps an up-to-date local copy of some state in the backend, such as the members of a group.
  *
- * <p>A watcher begins to read when it is created, and follows its client from session to session until it is closed.
- * Each state is one that really existed; states in between may be skipped, and the latest one always arrives. While the
- * backend cannot be reached, the last state remains, and {@link #age()} says since when it may be out of date.
+ * <pre>{@code
+ * Watcher<GroupSnapshot> workers = quorate.watchGroup("workers");
+ * GroupSnapshot first = workers.await(Duration.ofSeconds(5));
+ * workers.onChange(change -> System.out.println(change.after().members()));
+ * }</pre>
  *
- * <p>Safe for use by many threads.
+ * <p>A watcher begins to read in the background when it is created. It continues until it is closed, even if the
+ * client's session expires. Each state that the watcher reports really existed in the backend. The watcher may skip
+ * intermediate states, but the latest state always arrives.
  *
- * @param <T> the state; immutable
+ * <p>While the backend is unreachable, the watcher keeps its last state. {@link #age()} says for how long that state
+ * may have been out of date. A watcher is thread-safe.
+ *
+ * @param <T> the type of the state, which is immutable
  */
 public interface Watcher<T> extends AutoCloseable {
 
-    /** Returns the name of what is watched. */
+    /** Returns the name of the watched object, such as the name of the group. */
     String name();
 
     /**
-     * Returns the latest state from memory, and throws before the first one has arrived.
+     * Returns the latest state from memory, without waiting. At startup, call {@link #await(Duration)} first.
      *
-     * @throws BackendUnavailableException if none has arrived yet, with the reason that is known;
-     *     {@link #await(Duration) await} it at the start
+     * @throws BackendUnavailableException if the first state has not arrived yet; the message gives the reason, if it
+     *     is known
      */
     T current();
 
     /**
-     * Returns the latest state, or waits for the first one and throws at the timeout.
+     * Returns the latest state. If no state has arrived yet, waits for the first one.
      *
-     * @throws TimeoutExceededException if the time is over, with the reason that is known
-     * @throws SessionClosedException if the client is closed, and no such state has arrived before
-     * @throws IllegalStateException if only the watcher is closed, or this is an event loop, which would wait for
-     *     itself
+     * @throws TimeoutExceededException if no state arrives within {@code atMost}; the message gives the reason, if it
+     *     is known
+     * @throws SessionClosedException if the client is closed before a state has arrived
+     * @throws IllegalStateException if the watcher is closed while its client is open, or if you call this method from
+     *     the client's internal event-loop thread
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     default T await(Duration atMost) throws InterruptedException {
@@ -43,52 +51,57 @@ public interface Watcher<T> extends AutoCloseable {
     }
 
     /**
-     * Waits for a state that meets a condition, and throws at the timeout.
+     * Waits until the state meets a condition, and returns that state.
      *
-     * @param condition called by this thread, for the latest state and for each later one that arrives in time
-     * @throws TimeoutExceededException if the time is over
-     * @throws SessionClosedException if the client is closed, and no such state has arrived before
-     * @throws IllegalStateException if only the watcher is closed, or this is an event loop, which would wait for
-     *     itself
+     * @param condition tested on the calling thread, first with the latest state and then with each new state
+     * @throws TimeoutExceededException if no state meets the condition within {@code atMost}
+     * @throws SessionClosedException if the client is closed before such a state has arrived
+     * @throws IllegalStateException if the watcher is closed while its client is open, or if you call this method from
+     *     the client's internal event-loop thread
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     T await(Predicate<? super T> condition, Duration atMost) throws InterruptedException;
 
     /**
-     * Returns a future of the first state from now on that meets a condition. It completes on the callback executor of
-     * the client, which also calls the condition, and fails with {@link SessionClosedException} if the client is
-     * closed, or with {@link IllegalStateException} if only the watcher is. Cancelling it stops the waiting.
+     * Returns a future that completes with the first state that meets a condition. The current state is tested first.
+     * The client's callback executor tests the condition and completes the future. To stop waiting, cancel the future.
+     *
+     * <p>If the client is closed, the future fails with {@link SessionClosedException}. If the watcher is closed while
+     * its client is open, the future fails with {@link IllegalStateException}.
      */
     CompletableFuture<T> awaitAsync(Predicate<? super T> condition);
 
     /**
-     * Registers a listener that is called at once with the latest state, if there is one, and then for each change. The
-     * callback executor of the client makes one call at a time and in order. States that arrive while it works are
-     * merged into one change. If it throws, the exception is logged.
+     * Registers a listener for changes. If the watcher already has a state, the listener receives that state at once.
      *
-     * @return closes to forget the listener, and the calls that are waiting for it
+     * <p>The client's callback executor delivers the changes in order, one at a time. States that arrive while the
+     * listener is running are merged into one change. If the listener throws an exception, the client logs it.
+     *
+     * @return a subscription; close it to remove the listener and to drop the changes that it has not received yet
      * @throws SessionClosedException if the client is closed
-     * @throws IllegalStateException if only the watcher is closed
+     * @throws IllegalStateException if the watcher is closed while its client is open
      */
     Subscription onChange(Consumer<? super Change<T>> listener);
 
-    /**
-     * Returns whether changes arrive at the moment: there is a state, and a connection on which it is kept up to date.
-     */
+    /** Returns whether the watcher has read its first state and is currently receiving updates from the backend. */
     default boolean isConnected() {
         return age().isZero();
     }
 
     /**
-     * Returns for how long the state may have been out of date: zero while changes arrive, else the time since the
-     * connection was lost.
+     * Returns for how long the state may have been out of date. The result is zero while the watcher is
+     * {@linkplain #isConnected() connected}. Otherwise it is the time since the connection was lost. Before the first
+     * state has arrived, it is the time since the watcher was created.
      */
     Duration age();
 
     /**
-     * Stops watching, and drops changes that listeners have not received yet. The last state remains. Idempotent,
-     * callable by any thread. It waits only for a last good file, at most for the operation timeout, and never in a
-     * callback or on an event loop.
+     * Stops watching, and drops the changes that listeners have not received yet. You can still read the last state.
+     * You can call this method from any thread, and more than once.
+     *
+     * <p>This method waits only if the watcher is saving its state to a local file, the <i>last good file</i>. It then
+     * waits at most for the operation timeout. It never waits if you call it from a callback or from the client's
+     * internal event-loop thread.
      */
     @Override
     void close();
@@ -96,7 +109,8 @@ public interface Watcher<T> extends AutoCloseable {
     /**
      * A change of the state, as one listener sees it.
      *
-     * @param before the state that the listener received last; an empty one at first
+     * @param before the state that the listener received last; in the first call, this is an empty state, such as a
+     *     group without members
      * @param after the latest state
      */
     record Change<T>(T before, T after) {}

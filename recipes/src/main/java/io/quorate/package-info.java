@@ -1,5 +1,6 @@
 /**
- * The entry point: {@link io.quorate.Quorate} opens a client on a backend and hands out recipes.
+ * The entry point: {@link io.quorate.Quorate} connects to a backend, such as PostgreSQL, and creates locks and the
+ * other tools for coordination.
  *
  * <p>Most applications need only these types:
  *
@@ -10,7 +11,7 @@
  *       {@link io.quorate.config.ConfigPublisher} and {@link io.quorate.config.ConfigUpdate};
  *   <li>circuit breakers: {@link io.quorate.breaker.CircuitBreaker} and
  *       {@link io.quorate.breaker.CircuitBreakerOptions};
- *   <li>failures: {@link io.quorate.QuorateException}, whose outcome says whether a retry is safe.
+ *   <li>failures: {@link io.quorate.QuorateException}, whose {@code outcome()} says whether a retry is safe.
  * </ul>
  *
  * <p>The API of all packages is stable, unless it is marked {@link io.quorate.Incubating} or

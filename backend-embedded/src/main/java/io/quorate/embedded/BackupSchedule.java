@@ -8,17 +8,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * When and where a member writes backups of all its namespaces. The member then needs {@code quorate-backup}.
+ * Says when and where a member writes backups of all its namespaces. Pass the schedule to
+ * {@link MemberOptions.Builder#backups}, and add the dependency {@code quorate-backup}.
  *
- * @param directory receives the files; it should be on another volume than the member's data. Members may share it
+ * @param directory the directory for the backup files, which members may share. Choose another volume than that of the
+ *     member's data, so that one failed disk does not destroy both
  * @param interval the time from one backup to the next; 1 second to 30 days
- * @param keep how many of its files the member keeps; 1 to 1,000
+ * @param keep how many of its backup files the member keeps; 1 to 1,000
  */
 public record BackupSchedule(Path directory, Duration interval, int keep) {
 
     static final int MAX_KEPT = 1_000;
 
-    /** Checks the ranges. */
+    /** Checks that {@code interval} and {@code keep} are within their ranges. */
     public BackupSchedule {
         requireNonNull(directory, "directory");
         if (interval.compareTo(Duration.ofSeconds(1)) < 0 || interval.compareTo(Duration.ofDays(30)) > 0) {
@@ -30,7 +32,7 @@ public record BackupSchedule(Path directory, Duration interval, int keep) {
         }
     }
 
-    /** Returns the schedule that writes a backup each hour, and keeps 24. */
+    /** Returns the schedule that writes a backup each hour, and keeps 24 backups. */
     public static BackupSchedule hourly(Path directory) {
         return new BackupSchedule(directory, Duration.ofHours(1), 24);
     }

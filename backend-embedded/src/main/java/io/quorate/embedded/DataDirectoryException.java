@@ -20,8 +20,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data directory of an ensemble or of a member cannot be used. The message names the directory, the file and the
- * place in it if there is one, and says what to do.
+ * Thrown if an ensemble or a member cannot use its data directory. The message names the directory and says what to do.
+ * If the problem is in one file, the message also names that file and, if known, the position in it.
  */
 public final class DataDirectoryException extends QuorateException {
 
@@ -39,9 +39,9 @@ public final class DataDirectoryException extends QuorateException {
         LOST,
         /** The files are damaged, and no other member has their data. */
         DAMAGED,
-        /** Other users could redirect the directory or write to it. */
+        /** Other users of the machine could write to the directory, or make its path lead to another directory. */
         UNSAFE,
-        /** This process may not read or write the directory, or the path is no directory. */
+        /** This process may not read or write the directory, or the path is not a directory. */
         INACCESSIBLE,
         /** The disk is full. */
         FULL,

@@ -40,18 +40,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * An ensemble whose members live in this process.
+ * Runs all members of an ensemble in this process. An <i>ensemble</i> is a group of members that each store a copy of
+ * Quorate's state. Clients that you open on the same ensemble share their locks:
  *
  * <pre>{@code
- * try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(3).start()) {
- *     Backend backend = ensemble.backend();
- *     ...
+ * try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(3).start();
+ *         Quorate quorate = Quorate.open(ensemble.backend())) {
+ *     quorate.lock("orders/42").run(lease -> shipOrder(42));
  * }
  * }</pre>
  *
- * <p>One daemon thread drives all members; each durable member has another one for its disk. A few more run the event
- * loops of the sessions, as long as no blocked caller does. Nothing is started before {@link #start()} or the first
- * session. Thread-safe.
+ * <p>To share locks between processes, run an {@link EnsembleMember} in each process instead.
+ *
+ * <p>This class is thread-safe. One daemon thread runs all members, and each member with a data directory has another
+ * thread for its disk. A few more threads process the events of the clients' sessions. While one of your threads waits
+ * for an operation, it may process these events too. The ensemble starts no thread until you call {@link #start()} or a
+ * client opens a session.
  */
 public final class EmbeddedEnsemble implements AutoCloseable {
 
@@ -86,28 +90,29 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Returns an ensemble that keeps its data in memory; it is not started.
+     * Creates an ensemble that keeps its data in memory. Call {@link #start()} to start it.
      *
      * @param members the number of members, 1 to 7
-     * @throws IllegalArgumentException if the number is another one
+     * @throws IllegalArgumentException if the number of members is out of range
      */
     public static EmbeddedEnsemble inMemory(int members) {
         return of(EnsembleOptions.builder(members).build());
     }
 
     /**
-     * Returns an ensemble that keeps its data below a directory; it is not started, and nothing is read or created
-     * before.
+     * Creates an ensemble that keeps its data in a directory. The ensemble reads and creates no files until you call
+     * {@link #start()}.
      *
-     * @param directory where; it is created if it is absent, with its parents
-     * @param members the number of members, 1 to 7; the number that the directory was made with, if it was used before
-     * @throws IllegalArgumentException if the number is another one
+     * @param directory the data directory. If it is missing, the ensemble creates it and its parents
+     * @param members the number of members, 1 to 7. If the directory was used before, pass the same number as before.
+     *     If you have added or removed members since, pass the largest member id
+     * @throws IllegalArgumentException if the number of members is out of range
      */
     public static EmbeddedEnsemble durable(Path directory, int members) {
         return of(EnsembleOptions.builder(members).directory(directory).build());
     }
 
-    /** Returns an ensemble; it is not started. */
+    /** Creates an ensemble with the given options. Call {@link #start()} to start it. */
     public static EmbeddedEnsemble of(EnsembleOptions config) {
         return of(config, (plain, controls) -> plain);
     }
@@ -126,16 +131,17 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     // ---- life
 
     /**
-     * Starts all members and returns as soon as all have read their directories and a write would succeed. Idempotent:
-     * if the ensemble runs, it returns as soon as it has served for the first time. An ensemble that failed to start is
-     * closed; to try again, create another one.
+     * Starts all members, and waits until they have read their directories and the ensemble accepts writes. If you call
+     * this method again, it only waits until the first start is complete.
+     *
+     * <p>If the start fails, the ensemble is closed. To try again, create another ensemble.
      *
      * @return this
-     * @throws DataDirectoryException if too many members could not use their directories, or one of them for a reason
-     *     that an operator must correct; the ensemble is closed then
-     * @throws BackendUnavailableException if no leader was established within {@link EnsembleOptions#startTimeout()},
-     *     or the thread was interrupted (it still is then), or another one closed the ensemble; the ensemble is closed
-     *     then
+     * @throws DataDirectoryException if a member cannot use its directory. A full or failed disk causes this exception
+     *     only if the remaining members are not a majority
+     * @throws BackendUnavailableException if the members elected no leader within
+     *     {@link EnsembleOptions#startTimeout()}, if another thread closed the ensemble, or if the calling thread was
+     *     interrupted. The thread keeps its interrupt status
      * @throws IllegalStateException if the ensemble was closed before
      */
     public EmbeddedEnsemble start() {
@@ -171,11 +177,13 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Closes all backends of this ensemble with their sessions, then stops the members and joins their threads; what
-     * was acknowledged is on their disks, if they have any. Idempotent: further calls return at once, even while the
-     * first is under way. An interrupt does not end the wait, and is kept for the caller. If a disk holds a member up
-     * for longer than {@link EnsembleOptions#startTimeout()} the method returns with a warning in the log, and the rest
-     * ends by itself.
+     * Closes all backends of this ensemble and their sessions, stops the members, and waits for their threads to end.
+     * If the ensemble has a data directory, every write that it has confirmed to a client is on disk.
+     *
+     * <p>Further calls return at once, even while the first call is still running. An interrupt does not make this
+     * method return early, and the thread keeps its interrupt status. If a slow disk keeps a member from stopping
+     * within {@link EnsembleOptions#startTimeout()}, this method logs a warning and returns. The shutdown then
+     * continues in the background.
      */
     @Override
     public void close() {
@@ -192,9 +200,11 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     // ---- use
 
     /**
-     * Returns a new client of this ensemble. Closing it closes its sessions and leaves the ensemble alone. A client may
-     * be made before the ensemble is started; its sessions open as soon as there is a leader, or fail after
-     * {@link EnsembleOptions#connectionTimeout()}.
+     * Returns a new backend for this ensemble, which you can pass to {@code Quorate.open}. Closing the backend closes
+     * its sessions, but does not stop the ensemble.
+     *
+     * <p>You may call this method before you start the ensemble. A client that opens a session waits until the members
+     * have elected a leader. The attempt fails if that takes longer than {@link EnsembleOptions#connectionTimeout()}.
      *
      * @throws IllegalStateException if the ensemble is closed
      */
@@ -267,8 +277,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     // ---- members
 
     /**
-     * Returns the id of the member that leads and takes writes; empty while there is none, and before the start and
-     * after the end of the ensemble.
+     * Returns the id of the member that is the leader and accepts writes. The result is empty if there is no such
+     * member, or if the ensemble is not started or is closed.
      */
     public OptionalInt leader() {
         if (!host.isStarted() || host.isClosed()) {
@@ -282,18 +292,19 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Stops a member gracefully, and returns when it has released its resources. Its sessions move to other members
-     * first; a leader commits its proposals and hands the leadership over, so that callers notice a pause at most. Does
-     * nothing if the member does not run.
+     * Stops a member gracefully, and returns when it has released its resources. The member's sessions move to other
+     * members first. If the member is the leader, it also commits its pending writes and hands the leadership to
+     * another member. Clients therefore notice at most a pause. Does nothing if the member is not running.
      *
-     * <p>If those that remain are no quorum, more than half of all members, nothing is served before enough are started
-     * again: operations wait for that as long as their sessions live. An interrupt does not end the wait; it is kept
-     * for the caller.
+     * <p>The ensemble works only while more than half of its members run. With fewer members, a client's operations
+     * wait until you restart enough members, or until the client's session ends.
      *
-     * @param id 1 to the number of members
+     * <p>An interrupt does not make this method return early, and the thread keeps its interrupt status.
+     *
+     * @param id the member's id, from 1 to the number of members
      * @throws IllegalArgumentException if there is no such member
-     * @throws IllegalStateException if the ensemble is not started or is closed, or the member's disk holds it up for
-     *     longer than {@link EnsembleOptions#startTimeout()}
+     * @throws IllegalStateException if the ensemble is not started or is closed, or the member's disk delays the stop
+     *     for longer than {@link EnsembleOptions#startTimeout()}
      */
     public void stop(int id) {
         host.end(id, Member::stop);
@@ -301,22 +312,22 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
     /**
      * Stops a member abruptly, as if its process had died, and returns when it has released its resources. Does nothing
-     * if the member does not run. Otherwise like {@link #stop(int)}.
+     * if the member is not running. In all other respects, this method behaves like {@link #stop(int)}.
      *
-     * @param id 1 to the number of members
+     * @param id the member's id, from 1 to the number of members
      * @throws IllegalArgumentException if there is no such member
-     * @throws IllegalStateException if the ensemble is not started or is closed, or the member's disk holds it up for
-     *     longer than {@link EnsembleOptions#startTimeout()}
+     * @throws IllegalStateException if the ensemble is not started or is closed, or the member's disk delays the stop
+     *     for longer than {@link EnsembleOptions#startTimeout()}
      */
     public void kill(int id) {
         host.end(id, Member::kill);
     }
 
     /**
-     * Starts a member that was stopped or killed, or failed, and returns at once; the member catches up by itself. Its
-     * {@linkplain #status() status} shows whether it could use its directory.
+     * Restarts a member that was stopped, was killed or has failed. This method returns at once, and the member catches
+     * up in the background. Check {@link #status()} to see whether the member could use its directory.
      *
-     * @param id 1 to the number of members
+     * @param id the member's id, from 1 to the number of members
      * @throws IllegalArgumentException if there is no such member
      * @throws IllegalStateException if the member runs, or the ensemble is not started or is closed
      */
@@ -325,14 +336,15 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Adds a member to the ensemble while clients use it, and waits until it votes. The new member gets the smallest
-     * free id. To open a durable ensemble again later, name the largest id that it has then as the number of members.
+     * Adds a member to the ensemble while clients use it, and waits until the new member has copied the data and become
+     * a voting member. The new member gets the smallest free id. When you later reopen a {@linkplain #durable durable}
+     * ensemble, pass its largest member id as the number of members.
      *
-     * @param timeout how long at most
+     * @param timeout the maximum time to wait
      * @return the id of the new member
      * @throws IllegalStateException if the ensemble is not started or is closed, has seven members, or refuses the
      *     change
-     * @throws BackendUnavailableException if the member does not vote in time
+     * @throws BackendUnavailableException if the new member does not become a voting member in time
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public int addMember(Duration timeout) throws InterruptedException {
@@ -362,12 +374,13 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Removes a member from the ensemble while clients use it, and stops it. If it leads, another one takes over first.
+     * Removes a member from the running ensemble, and stops that member. If the member is the leader, another member
+     * takes over first.
      *
-     * @param timeout how long at most
+     * @param timeout the maximum time to wait
      * @throws IllegalArgumentException if there is no such member
      * @throws IllegalStateException if the ensemble is not started or is closed, or refuses the change
-     * @throws BackendUnavailableException if the ensemble does not record this in time
+     * @throws BackendUnavailableException if the ensemble does not record the removal in time
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public void removeMember(int id, Duration timeout) throws InterruptedException {

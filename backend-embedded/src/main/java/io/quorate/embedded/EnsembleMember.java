@@ -37,10 +37,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One member, in this process, of an ensemble whose members live in several.
+ * Runs one member of an ensemble that spans several processes. An <i>ensemble</i> is a group of members that each store
+ * a copy of Quorate's state. If your application has three instances, start one member in each, and you need no other
+ * server.
  *
- * <p>{@code Quorate.open("member:quorate.properties")} starts a member, waits for its quorum, and stops it with the
- * client. Use this class if you also need the member's status, readiness or metrics, or want to change the members:
+ * <p>{@code Quorate.open("member:quorate.properties")} starts a member, waits for a quorum (a majority of the voting
+ * members), and stops the member when you close the client. Use this class if you also need the member's status,
+ * readiness or metrics, or want to add or remove members:
  *
  * <pre>{@code
  * try (EnsembleMember member = EnsembleMember.of(MemberOptions.load(Path.of("quorate.properties"))).start()) {
@@ -51,13 +54,13 @@ import org.slf4j.Logger;
  * }
  * }</pre>
  *
- * <p>An application with three instances starts one member in each, and needs no servers. The sessions of this process
- * are served by its own member, which sends what they write to the leader; while fewer than a quorum of the members run
- * and reach each other they wait, as long as they live.
+ * <p>This member serves the sessions of this process, and forwards their writes to the ensemble's leader. Without a
+ * quorum of running and connected members, operations wait until the quorum is back or the client's session ends.
  *
- * <p>The member has a daemon thread for itself and one for its disk, one that accepts connections, one for each member
- * with a smaller id that it connects to, and two for each connection, and one for all ZooKeeper clients; their names
- * begin with {@code quorate-}. Nothing is started before {@link #start()} or the first session. Thread-safe.
+ * <p>The member runs on daemon threads: one does its main work, one accesses its disk, one accepts connections, and one
+ * serves any ZooKeeper clients. For each member with a smaller id, a further thread opens the connection. Each
+ * connection between members needs two more threads. The names of the threads begin with {@code quorate-}. The member
+ * starts no thread until you call {@link #start()} or a client opens a session. This class is thread-safe.
  */
 public final class EnsembleMember implements AutoCloseable {
 
@@ -157,9 +160,10 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Returns a member; it is not started, and nothing is read, created or opened before.
+     * Creates a member. The member opens no files or ports until you call {@link #start()}.
      *
-     * @throws IllegalArgumentException if the options schedule backups, and {@code quorate-backup} is missing
+     * @throws IllegalArgumentException if the options schedule backups, and the dependency {@code quorate-backup} is
+     *     missing
      */
     public static EnsembleMember of(MemberOptions config) {
         return new EnsembleMember(config, Environment.PLAIN, TcpNetwork::new);
@@ -173,17 +177,19 @@ public final class EnsembleMember implements AutoCloseable {
     // ---- life
 
     /**
-     * Starts the member and returns as soon as it takes part, or waits for the others to begin a new cluster with it.
-     * It does not wait for a leader: that needs other members, which may be started after this one; see
-     * {@link #awaitServing}. A member that failed to start is closed; to try again, create another one.
+     * Starts the member. This method returns as soon as the member takes part in the ensemble, or is waiting to form a
+     * new cluster with the other members. It does not wait for a leader, because you may start the other members later.
+     * To wait for a leader, call {@link #awaitServing}.
+     *
+     * <p>If the start fails, the member is closed. To try again, create another member.
      *
      * @return this
-     * @throws IllegalArgumentException if the member would be reachable from other machines, and neither mutual TLS
-     *     protects it nor the configuration says that this is accepted; nothing was opened
+     * @throws IllegalArgumentException if other machines could reach the member without mutual TLS, and
+     *     {@link MemberOptions#allowInsecureNetwork()} is false. In that case, the member has opened no file or port
      * @throws DataDirectoryException if the directory cannot be used
-     * @throws BackendUnavailableException if the port cannot be opened, or a file of the configuration cannot be used,
-     *     or the directory was not recovered within {@link MemberOptions#startTimeout()}, or the thread was interrupted
-     *     (it still is then), or another one closed the member meanwhile
+     * @throws BackendUnavailableException if the member cannot open its port, cannot use a file that the options name,
+     *     or has not loaded its data within {@link MemberOptions#startTimeout()}. Also thrown if another thread closed
+     *     the member, or if the calling thread was interrupted. The thread keeps its interrupt status
      * @throws IllegalStateException if the member was started or closed before
      */
     public EnsembleMember start() {
@@ -339,12 +345,16 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Stops the member gracefully. Its sessions are closed, a leader commits its proposals and hands the leadership
-     * over, and all acknowledged writes are on its disk. A member that does not reach a quorum does not wait: the
-     * ensemble expires its sessions, and their operations in flight fail. Returns when everything is released, or with
-     * a warning in the log if the disk holds it up for longer than {@link MemberOptions#startTimeout()}. A stopped
-     * member is closed; to start it again, create another one. Idempotent. An interrupt does not end the wait, and is
-     * kept for the caller.
+     * Stops the member gracefully, and waits until it has released its resources. The member closes its sessions. If it
+     * is the leader, it commits its pending writes and hands over to another member. Every write that the member has
+     * acknowledged is on its disk.
+     *
+     * <p>You cannot restart a stopped member, so create another one instead. Further calls of this method do nothing.
+     *
+     * <p>If the member cannot reach a quorum, it stops without waiting for one. The pending operations of its sessions
+     * then fail, and the ensemble expires those sessions later. If the disk delays the stop for longer than
+     * {@link MemberOptions#startTimeout()}, this method logs a warning and returns. An interrupt does not make this
+     * method return early, and the thread keeps its interrupt status.
      */
     public void stop() {
         if (!host.markClosed(closedMeanwhile())) {
@@ -374,9 +384,11 @@ public final class EnsembleMember implements AutoCloseable {
     // ---- use
 
     /**
-     * Returns a new client, whose sessions are served by this member. Closing it closes its sessions and leaves the
-     * member alone. A client may be made before the member is started; its sessions open as soon as there is a leader,
-     * or fail after {@link MemberOptions#connectionTimeout()}.
+     * Returns a new backend that uses this member, which you can pass to {@code Quorate.open}. Closing the backend
+     * closes its sessions, but does not stop the member.
+     *
+     * <p>You may call this method before you start the member. A client that opens a session waits until the members
+     * have elected a leader. The attempt fails if that takes longer than {@link MemberOptions#connectionTimeout()}.
      *
      * @throws IllegalStateException if the member is closed
      */
@@ -385,12 +397,13 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Waits until this member serves its sessions: it leads, or follows a leader, and a quorum is with it. Ends early
-     * if the member stops.
+     * Waits until this member can serve clients. For that, a majority of the voting members must have elected a leader,
+     * and this member must be that leader or follow it.
      *
-     * @param timeout how long at most
-     * @return whether it does
-     * @throws BackendUnavailableException with the cause, as soon as the member has halted
+     * @param timeout the maximum time to wait
+     * @return true if the member serves clients; false if the timeout has passed or the member was stopped
+     * @throws BackendUnavailableException as soon as a failure has halted the member. {@code getCause()} returns that
+     *     failure
      * @throws IllegalStateException if the member was not started
      * @throws InterruptedException if the thread is interrupted while it waits
      */
@@ -402,18 +415,21 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Returns whether this process should get requests, and whether a rolling update may stop the next one. A member
-     * becomes ready when it serves, has all data, and reaches the voters that the leader reaches. It stays ready during
-     * an election. It is not ready once it has stopped, halted, been removed, or had no leader for three election
-     * timeouts. Never blocks.
+     * Returns whether this member is ready. Use the result in a readiness probe: if it is true, this process can take
+     * requests, and a rolling update may stop the next process. Never blocks.
+     *
+     * <p>A member becomes ready when it serves clients, has all data, and can reach every voting member that the leader
+     * can reach. It stays ready during an election, unless it has had no leader for three election timeouts. It is no
+     * longer ready once it has stopped, has halted because of a failure, or was removed.
      */
     public boolean isReady() {
         return supervisor.isReady();
     }
 
     /**
-     * Returns whether this member has been {@linkplain #isReady() ready}, and has not stopped, halted or been removed
-     * since. It stays true without a quorum. Never blocks.
+     * Returns whether this member has been {@linkplain #isReady() ready} at least once, and has not stopped, halted or
+     * been removed since. Unlike {@code isReady()}, the result stays true if the ensemble loses its quorum. Never
+     * blocks.
      */
     public boolean hasJoined() {
         return supervisor.hasJoined();
@@ -435,10 +451,10 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Shows this member over JMX, as {@link EnsembleMemberMXBean}, until it is stopped. Nothing is shown unless this is
-     * called; it may be called before the start.
+     * Registers this member with JMX as an {@link EnsembleMemberMXBean}, until the member stops. Without this call, the
+     * member does not appear in JMX. You may call this method before {@link #start()}.
      *
-     * @param server where to register it, such as that of {@code ManagementFactory.getPlatformMBeanServer()}
+     * @param server the MBean server, such as {@code ManagementFactory.getPlatformMBeanServer()}
      * @return the name: {@code io.quorate:type=EnsembleMember,cluster=NAME,member=ID}
      * @throws IllegalStateException if the member is closed, or a member of that id and cluster is registered there
      *     already
@@ -465,22 +481,26 @@ public final class EnsembleMember implements AutoCloseable {
     // ---- the members of the ensemble
 
     /**
-     * Adds a member to the ensemble while it serves, and returns a future that completes when the new member votes.
-     * Start the new member before or after this call, with an empty directory, without {@code bootstrap}, and with the
-     * addresses of all members. It first copies everything from the leader.
+     * Adds a member to the running ensemble, and returns a future that completes when the new member has become a
+     * voting member. Before it may vote, the new member copies all data from the leader.
      *
-     * <p>If the ensemble has a member with this id, the others reach it at the new address from now on. To replace a
-     * machine, stop the old process, call this, and start the new one. While the member runs, the change is refused
-     * unless it answers at the new address.
+     * <p>You start the new member yourself, before or after this call. Give it an empty directory and the addresses of
+     * all members, and turn its {@code bootstrap} option off.
      *
-     * <p>The members change one at a time. The future fails with an {@link IllegalStateException} that says what to do
-     * if another new member does not vote yet, if this change would stop the ensemble, or if this member is an observer
-     * or was removed. While there is no quorum, it waits.
+     * <p>If the ensemble already has a member with this id, the call changes the address of that member. So to replace
+     * a machine, stop the old process, call this method, and start the new process. The ensemble changes the address of
+     * a running member only if that member answers at the new address.
      *
-     * @param id the smallest free one
-     * @param address {@code host:port} or {@code [IPv6]:port}; empty if the ensemble or the configurations of all
-     *     members have it. With mutual TLS, the certificate of the new member must have this host as an alternative
-     *     name, unless the configuration of this member has its identity
+     * <p>The ensemble adds or removes one member at a time, and the change waits while there is no quorum. The ensemble
+     * refuses the change if a member that you added earlier cannot vote yet, or if too few members would be up to date
+     * to form a quorum. It also refuses if you call this method on an {@linkplain #addObserverAsync observer} or on a
+     * removed member. The future then fails with an {@link IllegalStateException} that says what to do.
+     *
+     * @param id the member's id. For a new member, use the smallest free id
+     * @param address {@code host:port} or {@code [IPv6]:port}. The string may be empty if the ensemble already knows
+     *     the address, or if the options of all members contain it. With mutual TLS, the certificate of the new member
+     *     must have this host as a subject alternative name. That is not required if this member's
+     *     {@link MemberSecurity.MutualTls#principals()} already has an entry for the new member
      * @throws IllegalArgumentException if the id or the address cannot be used
      * @throws IllegalStateException if this member is closed
      */
@@ -489,13 +509,14 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Adds a member that serves sessions and never votes, and returns a future that completes when the ensemble has
-     * recorded this. Use observers for more instances than seven: they do not slow commits, and the loss of any number
-     * of them does not stop the ensemble.
+     * Adds an <i>observer</i>, a member that serves clients but never votes. The returned future completes when the
+     * ensemble has recorded the change. Use observers if you have more than seven instances. Observers do not slow down
+     * writes, and the ensemble keeps working even if all observers fail.
      *
-     * <p>Otherwise like {@link #addMemberAsync}. To let an observer vote, add it as a member.
+     * <p>In all other respects, this method behaves like {@link #addMemberAsync}. To let an observer vote, call
+     * {@code addMemberAsync} with its id.
      *
-     * @param id 1 to 63; leave 1 to 7 to members that vote
+     * @param id the observer's id, from 1 to 63. Keep the ids 1 to 7 free for voting members
      * @param address as in {@link #addMemberAsync}
      * @throws IllegalArgumentException if the id or the address cannot be used
      * @throws IllegalStateException if this member is closed
@@ -505,12 +526,12 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Adds an observer as {@link #addObserverAsync} does, and waits until the ensemble has recorded this.
+     * Adds an observer as {@link #addObserverAsync} does, and waits until the ensemble has recorded the change.
      *
-     * @param timeout how long at most
+     * @param timeout the maximum time to wait
      * @throws IllegalArgumentException if the id or the address cannot be used
      * @throws IllegalStateException if the ensemble refuses the change, or this member is closed
-     * @throws BackendUnavailableException if the ensemble does not record this in time
+     * @throws BackendUnavailableException if the ensemble does not record the change in time
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public void addObserver(int id, String address, Duration timeout) throws InterruptedException {
@@ -521,13 +542,13 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Adds a member as {@link #addMemberAsync} does, and waits until it votes.
+     * Adds a member as {@link #addMemberAsync} does, and waits until it has become a voting member.
      *
-     * @param timeout how long at most. After that the ensemble may still add the member; remove it if you do not want
-     *     that
+     * @param timeout the maximum time to wait. After that the ensemble may still add the member; remove it if you do
+     *     not want that
      * @throws IllegalArgumentException if the id or the address cannot be used
      * @throws IllegalStateException if the ensemble refuses the change, or this member is closed
-     * @throws BackendUnavailableException if the member does not vote in time
+     * @throws BackendUnavailableException if the new member does not become a voting member in time
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public void addMember(int id, String address, Duration timeout) throws InterruptedException {
@@ -538,13 +559,13 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Removes a member from the ensemble while it serves, and returns a future that completes when the others have
-     * recorded this. The removed member does not serve any more, and cannot join by itself until you add it again. If
-     * it leads, another one takes over first.
+     * Removes a member from the running ensemble, and returns a future that completes when the others have recorded the
+     * change. The removed member no longer serves clients, and can rejoin only if you add it again. If it is the
+     * leader, another member takes over first.
      *
-     * <p>The members change one at a time, see {@link #addMemberAsync}.
+     * <p>The ensemble adds or removes one member at a time. See {@link #addMemberAsync}.
      *
-     * @param id another member than this one, which would not learn the result
+     * @param id the id of another member. A member cannot remove itself, because it would not learn the result
      * @throws IllegalArgumentException if there is no such member, or it is this one
      * @throws IllegalStateException if this member is closed
      */
@@ -553,12 +574,12 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Removes a member as {@link #removeMemberAsync} does, and waits until the others have recorded this.
+     * Removes a member as {@link #removeMemberAsync} does, and waits until the others have recorded the change.
      *
-     * @param timeout how long at most; after that the ensemble may still remove the member
+     * @param timeout the maximum time to wait; after that the ensemble may still remove the member
      * @throws IllegalArgumentException if there is no such member, or it is this one
      * @throws IllegalStateException if the ensemble refuses the change, or this member is closed
-     * @throws BackendUnavailableException if the ensemble does not record this in time
+     * @throws BackendUnavailableException if the ensemble does not record the change in time
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public void removeMember(int id, Duration timeout) throws InterruptedException {
@@ -568,15 +589,15 @@ public final class EnsembleMember implements AutoCloseable {
                 "member " + id + " is not removed yet: check that a majority of the members runs");
     }
 
-    /** Returns the id of the member that leads as far as this one knows; empty if it knows none. Does not block. */
+    /** Returns the id of the leader that this member knows of, or empty if it knows of no leader. Never blocks. */
     public OptionalInt leader() {
         int leader = supervisor.known().leader();
         return leader == 0 ? OptionalInt.empty() : OptionalInt.of(leader);
     }
 
     /**
-     * Returns the port on which this member listens, which the system has chosen if the configuration says 0; 0 before
-     * the start.
+     * Returns the port on which this member listens, or 0 before the member has started. If you configured port 0, the
+     * result is the port that the operating system chose.
      */
     public int port() {
         return port;

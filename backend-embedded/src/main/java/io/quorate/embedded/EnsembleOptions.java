@@ -14,9 +14,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The configuration of an ensemble in one process.
+ * The immutable options of an {@link EmbeddedEnsemble}, whose members all run in one process.
  *
- * <p>Immutable; made by a {@linkplain #builder builder}.
+ * <pre>{@code
+ * EnsembleOptions options = EnsembleOptions.builder(3).directory(Path.of("data")).build();
+ * EmbeddedEnsemble ensemble = EmbeddedEnsemble.of(options).start();
+ * }</pre>
  */
 public final class EnsembleOptions {
 
@@ -54,7 +57,7 @@ public final class EnsembleOptions {
         check(snapshotBytes > 0, "snapshotBytes must be positive, not " + snapshotBytes);
     }
 
-    /** Returns a builder for members that keep their data in memory. */
+    /** Returns a builder for an ensemble of 1 to 7 members. By default, the members keep their data in memory. */
     public static Builder builder(int members) {
         return new Builder(members);
     }
@@ -164,7 +167,9 @@ public final class EnsembleOptions {
             this.members = members;
         }
 
-        /** Sets the number of members, 1 to 7. An even number tolerates no more failures than one less. */
+        /**
+         * Sets the number of members, 1 to 7. Prefer an odd number: four members tolerate no more failures than three.
+         */
         public Builder members(int value) {
             this.members = value;
             return this;
@@ -180,9 +185,12 @@ public final class EnsembleOptions {
         }
 
         /**
-         * Sets the silence after which a follower gives up its leader; 50 ms to 30 s. The default is 200 ms in memory
-         * and 1 s with a directory, because disks are slower now and then. A member reports its disk as slow when it
-         * takes longer than this, and a leader steps down at three times as much.
+         * Sets how long a member waits for a message from the leader before it looks for a new leader. The range is 50
+         * ms to 30 seconds. The default is 200 ms in memory, and 1 second with a directory, because disks are sometimes
+         * slow.
+         *
+         * <p>If a disk operation takes longer than this timeout, the member reports its disk as slow. If a disk
+         * operation of the leader takes three times this timeout, the leader steps down.
          */
         public Builder electionTimeout(Duration value) {
             this.electionTimeout = Optional.of(value);
@@ -190,8 +198,8 @@ public final class EnsembleOptions {
         }
 
         /**
-         * Sets how long opening and closing a session wait for an ensemble that does not serve; 1 ms to 1 day, 5
-         * seconds by default.
+         * Sets how long a client tries to open or close a session while the ensemble is unavailable. The range is 1 ms
+         * to 1 day, and the default is 5 seconds.
          */
         public Builder connectionTimeout(Duration value) {
             this.connectionTimeout = value;
@@ -199,8 +207,8 @@ public final class EnsembleOptions {
         }
 
         /**
-         * Sets how long {@link EmbeddedEnsemble#start()} waits for a leader, and how long stopping waits for open files
-         * and threads; 1 ms to 1 day, 30 seconds by default.
+         * Sets how long {@link EmbeddedEnsemble#start()} waits for a leader, and how long a stopping member waits for
+         * its files to close and its threads to end. The range is 1 ms to 1 day, and the default is 30 seconds.
          */
         public Builder startTimeout(Duration value) {
             this.startTimeout = value;
@@ -208,8 +216,9 @@ public final class EnsembleOptions {
         }
 
         /**
-         * Sets after how many records a member takes a snapshot, or nearly as many as there are nodes if that is more;
-         * positive. The default is 10,000 in memory and 50,000 with a directory.
+         * Sets how many log records a member writes before it takes a snapshot of its state. The value must be
+         * positive. The default is 10,000 in memory and 50,000 with a directory. A member with a large state takes
+         * snapshots less often: it also waits until it has written nearly as many records as the state has entries.
          */
         public Builder snapshotRecords(int value) {
             this.snapshotRecords = OptionalInt.of(value);
@@ -217,9 +226,10 @@ public final class EnsembleOptions {
         }
 
         /**
-         * Sets after how many bytes of records a member takes a snapshot at the latest, or half of what the nodes take
-         * if that is more; positive, 16 MiB by default. The log keeps up to twice as many, so that a follower that lags
-         * a little needs no snapshot.
+         * Sets how many bytes of log records trigger a snapshot, even if {@link #snapshotRecords} is not reached. The
+         * value must be positive, and the default is 16 MiB. The effective limit is this value or half the size of the
+         * member's state, whichever is larger. The log keeps up to twice that many bytes, so that a member that lags a
+         * little can catch up without copying a snapshot.
          */
         public Builder snapshotBytes(long value) {
             this.snapshotBytes = value;
@@ -229,7 +239,7 @@ public final class EnsembleOptions {
         /**
          * Returns the options.
          *
-         * @throws IllegalArgumentException if a value is out of its range, naming it
+         * @throws IllegalArgumentException if a value is out of its range. The message names the option
          */
         public EnsembleOptions build() {
             return new EnsembleOptions(this);

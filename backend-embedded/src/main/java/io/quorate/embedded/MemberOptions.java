@@ -20,12 +20,16 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * The configuration of one member of an ensemble in several processes.
+ * The immutable options of an {@link EnsembleMember}. Read them from a {@linkplain #load file} or from
+ * {@linkplain #from environment variables}, or use a {@linkplain #builder builder}.
  *
- * <p>All members have the same cluster, members and kind of security. Each has its own id, directory and perhaps its
- * own address to bind.
+ * <pre>{@code
+ * MemberOptions options = MemberOptions.load(Path.of("quorate.properties"));
+ * EnsembleMember member = EnsembleMember.of(options).start();
+ * }</pre>
  *
- * <p>Immutable; made by a {@linkplain #builder builder}.
+ * <p>All members must have the same cluster name, list of members and kind of security. Each member has its own id and
+ * directory, and may have its own address to listen on.
  */
 public final class MemberOptions {
 
@@ -107,8 +111,9 @@ public final class MemberOptions {
     }
 
     /**
-     * Returns a builder with the defaults: bound to the member's own address, without the permission to begin a new
-     * cluster.
+     * Returns a builder with the required options. For each parameter, see the {@link Builder} method of the same name.
+     * By default, the member listens on its address in {@code members}, and is not allowed to
+     * {@linkplain Builder#bootstrap form a new cluster}.
      */
     public static Builder builder(
             String cluster, int id, Map<Integer, String> members, Path directory, MemberSecurity security) {
@@ -252,10 +257,10 @@ public final class MemberOptions {
     }
 
     /**
-     * Reads a configuration from a file of properties. Its keys are those of the operations page; an unknown one is
-     * refused.
+     * Reads the options from a properties file. The page "Settings of a member" in the documentation lists the keys.
      *
-     * @throws IllegalArgumentException naming the file, the key, and what is wrong with it
+     * @throws IllegalArgumentException if a key is unknown or a setting is invalid. The message names the file, the key
+     *     and the problem
      * @throws IOException if a file cannot be read
      */
     public static MemberOptions load(Path file) throws IOException {
@@ -263,15 +268,18 @@ public final class MemberOptions {
     }
 
     /**
-     * Reads a configuration from environment variables or from the properties of a framework, as in
+     * Reads the options from environment variables or from the properties of a framework, as in
      * {@code from(System.getenv())}.
      *
-     * <p>The keys are those of the {@linkplain #load file} behind a prefix: {@code QUORATE_MEMBER_TLS_DIRECTORY} or
-     * {@code quorate.member.tls.directory}. Case and separators do not matter, and the first spelling of a key counts.
-     * An unknown key with that prefix is refused. {@code QUORATE_MEMBER_CONFIG} names a file with further keys, and
-     * {@code HOSTNAME} replaces the name of this machine. All other entries are ignored.
+     * <p>The keys are the same as in a {@linkplain #load properties file}, but have the prefix {@code quorate.member}.
+     * For example, {@code tls.directory} becomes {@code QUORATE_MEMBER_TLS_DIRECTORY} or
+     * {@code quorate.member.tls.directory}. Case and separators do not matter. If the map has several spellings of one
+     * key, the first one applies. An unknown key with that prefix is refused. {@code QUORATE_MEMBER_CONFIG} names a
+     * file with further keys, and {@code HOSTNAME} overrides the host name from which the member can derive its id. All
+     * other entries are ignored.
      *
-     * @throws IllegalArgumentException naming the key as it was spelled, and what is wrong with it
+     * @throws IllegalArgumentException if a key is unknown or a setting is invalid. The message names the key as you
+     *     spelled it, and the problem
      * @throws IOException if a file cannot be read
      */
     public static MemberOptions from(Map<String, String> settings) throws IOException {
@@ -375,7 +383,8 @@ public final class MemberOptions {
 
         /**
          * Sets the address of each member by its id, {@code host:port} or {@code [IPv6]:port}. The ids are 1 to 63. A
-         * new cluster needs the ids 1, 2, … up to 7 without a gap. Each attempt to connect looks up a DNS name again.
+         * new cluster needs consecutive ids that begin with 1, and can have at most 7 members. The member resolves a
+         * host name each time it connects, so the IP address may change.
          */
         public Builder members(Map<Integer, String> value) {
             this.members = value;
@@ -387,7 +396,7 @@ public final class MemberOptions {
             return this;
         }
 
-        /** Sets the address to listen on. By default it is the member's own. */
+        /** Sets the address to listen on. The default is this member's address in {@link #members}. */
         public Builder bind(String value) {
             this.bind = Optional.of(value);
             return this;
@@ -400,25 +409,29 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets whether this member may begin a new cluster together with all others if the directories of all of them
-         * are empty. Otherwise an empty directory means that the member has lost its data and copies everything from
-         * the others. Turn this off after the first start: once the ensemble has voters that {@link #members} does not
-         * name, the member could begin a second cluster, and raises an alert.
+         * Sets whether this member may form a new cluster with the other members, if the directories of all members are
+         * empty. The default is false: a member with an empty directory assumes that it has lost its data, and copies
+         * the data from the other members.
+         *
+         * <p>Turn this option off after the first start. It becomes dangerous when you add a voting member that
+         * {@link #members} does not list. If the listed members then lose their data while the added member is
+         * unreachable, they form a second cluster. The member raises an alert if its options allow that to happen.
          */
         public Builder bootstrap(boolean value) {
             this.bootstrap = value;
             return this;
         }
 
-        /** Sets how members recognize each other. */
+        /** Sets how members authenticate each other. */
         public Builder security(MemberSecurity value) {
             this.security = value;
             return this;
         }
 
         /**
-         * Sets whether a {@linkplain MemberSecurity.SharedKey shared key} may protect addresses that are not loopback.
-         * Everyone on the network path can then read and change what members send.
+         * Sets whether a member with a {@linkplain MemberSecurity.SharedKey shared key} may use addresses other than
+         * loopback addresses. The default is false, because a shared key neither encrypts nor signs messages. Anyone on
+         * the network path could read and change them.
          */
         public Builder allowInsecureNetwork(boolean value) {
             this.allowInsecureNetwork = value;
@@ -454,21 +467,24 @@ public final class MemberOptions {
             return this;
         }
 
-        /** Lets the member write backups of all namespaces while it serves. By default it writes none. */
+        /** Lets the member write backups of all namespaces while it serves clients. By default it writes none. */
         public Builder backups(BackupSchedule value) {
             this.backups = Optional.of(value);
             return this;
         }
 
-        /** Sets the silence after which a follower gives up its leader; 50 ms to 30 s, 1 second by default. */
+        /**
+         * Sets how long the member waits for a message from the leader before it looks for a new leader. The range is
+         * 50 ms to 30 seconds, and the default is 1 second.
+         */
         public Builder electionTimeout(Duration value) {
             common.electionTimeout(value);
             return this;
         }
 
         /**
-         * Sets how long opening and closing a session wait for an ensemble that does not serve; 1 ms to 1 day, 5
-         * seconds by default.
+         * Sets how long a client tries to open or close a session while the ensemble is unavailable. The range is 1 ms
+         * to 1 day, and the default is 5 seconds.
          */
         public Builder connectionTimeout(Duration value) {
             common.connectionTimeout(value);
@@ -476,8 +492,9 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets how long {@link EnsembleMember#start()} waits for the member's name in DNS and for the recovery of the
-         * directory, and how long stopping waits for open files and threads; 1 ms to 1 day, 30 seconds by default.
+         * Sets how long {@link EnsembleMember#start()} waits for the member's host name to appear in DNS, and for the
+         * member to load its data. The timeout also limits how long a stopping member waits for its files to close and
+         * its threads to end. The range is 1 ms to 1 day, and the default is 30 seconds.
          */
         public Builder startTimeout(Duration value) {
             common.startTimeout(value);
@@ -485,8 +502,9 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets after how many records the member takes a snapshot, or nearly as many as there are nodes if that is
-         * more; positive, 50,000 by default.
+         * Sets how many log records the member writes before it takes a snapshot of its state. The value must be
+         * positive, and the default is 50,000. A member with a large state takes snapshots less often: it also waits
+         * until it has written nearly as many records as the state has entries.
          */
         public Builder snapshotRecords(int value) {
             common.snapshotRecords(value);
@@ -494,8 +512,9 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets after how many bytes of records the member takes a snapshot at the latest, or half of what the nodes
-         * take if that is more; positive, 16 MiB by default. A restart replays about as many.
+         * Sets how many bytes of log records trigger a snapshot, even if {@link #snapshotRecords} is not reached. The
+         * value must be positive, and the default is 16 MiB. The effective limit is this value or half the size of the
+         * member's state, whichever is larger. After a restart, the member replays about that many bytes of its log.
          */
         public Builder snapshotBytes(long value) {
             common.snapshotBytes(value);
@@ -505,7 +524,7 @@ public final class MemberOptions {
         /**
          * Returns the options.
          *
-         * @throws IllegalArgumentException if a value is out of its range, naming it
+         * @throws IllegalArgumentException if a value is out of its range. The message names the option
          */
         public MemberOptions build() {
             return new MemberOptions(this);

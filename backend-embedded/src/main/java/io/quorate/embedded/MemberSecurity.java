@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 
-/** The secrets and certificates by which the members of an ensemble in several processes recognize each other. */
+/** Says how the members of an ensemble authenticate each other. Use {@link MutualTls} between machines. */
 public sealed interface MemberSecurity {
 
     /**
-     * A secret that all members know. Each end of a connection proves to the other that it knows it, and does not send
-     * it; what follows is neither encrypted nor signed. So it is for one machine, and for development.
+     * A secret that all members know. Both ends of a connection prove that they know the secret, without sending it.
+     * All later messages are neither encrypted nor signed, so use a shared key only on one machine or for development.
      *
      * @param secret 32 bytes or more, drawn at random
      */
@@ -20,9 +20,9 @@ public sealed interface MemberSecurity {
         private static final int MIN_BYTES = 32;
 
         /**
-         * Checks the length stated above.
+         * Checks the length of the secret.
          *
-         * @throws IllegalArgumentException if it is shorter
+         * @throws IllegalArgumentException if the secret is shorter than 32 bytes
          */
         public SharedKey {
             if (secret.size() < MIN_BYTES) {
@@ -33,16 +33,19 @@ public sealed interface MemberSecurity {
     }
 
     /**
-     * Mutual TLS, version 1.3 or 1.2: everything is encrypted, both ends show a certificate, and a certificate stands
-     * for the member that it is mapped to and for no other. The files are PEM; they are read again when they have
-     * changed, so that certificates can be replaced while the member runs.
+     * Mutual TLS, version 1.3 or 1.2. All messages are encrypted, and both ends of a connection present a certificate.
+     * A certificate is accepted only for the member that {@code principals} maps it to.
      *
-     * @param certificate the certificate of this member, and behind it those that lead to a trusted one
-     * @param privateKey its private key, in PKCS#8, PKCS#1 or SEC 1, unencrypted, and not readable by other users
+     * <p>The files are in PEM format. The member reloads them when they change, so you can replace certificates without
+     * a restart.
+     *
+     * @param certificate the certificate of this member, followed by any intermediate certificates
+     * @param privateKey this member's private key, in PKCS#8, PKCS#1 or SEC 1, unencrypted, and not readable by other
+     *     users
      * @param trusted the certificates of the authorities that sign members' certificates, one or more
-     * @param principals for each member, this one included, what its certificate must say: a DNS name of its subject
-     *     alternative names, which may be a wildcard, or its whole subject as in RFC 2253, such as
-     *     {@code CN=member-1,O=Example}
+     * @param principals the identity of each member by its id, including this member. An identity is usually a DNS name
+     *     from the certificate's subject alternative names, and that name may be a wildcard. An identity can also be
+     *     the certificate's whole subject in RFC 2253 format, such as {@code CN=member-1,O=Example}
      */
     record MutualTls(Path certificate, Path privateKey, Path trusted, Map<Integer, String> principals)
             implements MemberSecurity {

@@ -20,23 +20,27 @@ import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
 /**
- * A backend on PostgreSQL 14 or newer. It needs no extension and no superuser.
+ * Stores Quorate's state in PostgreSQL 14 or newer. The backend needs no extension and no superuser.
  *
  * <pre>{@code
  * try (Backend backend = PostgresBackend.create(dataSource);
  *         Quorate quorate = Quorate.open(backend)) {
- *     ...
+ *     quorate.lock("orders/42").run(lease -> shipOrder(42));
  * }
  * }</pre>
  *
- * <p>Each session keeps one connection of the data source, and the backend keeps one more for notifications. If the
- * application has exhausted the pool and a session's connection breaks, the session takes over the second one. Leases
- * can end if that one is lost too, or if a pooler such as PgBouncer has no free server connection. To rule both out,
- * pass a data source that only Quorate uses and that reaches the server directly; a {@link PostgresFence} works with
- * any connection to the same database. {@link #describe()} and the methods for operators borrow a third connection for
- * a moment. The backend returns each connection with the settings that it had.
+ * <p>With one client, the backend keeps two connections of the data source: one for the client's session, and one for
+ * notifications. Each further session needs one more connection. {@link #describe()}, {@link #sessions()} and
+ * {@link #endSession} briefly borrow another one. The backend restores the settings of each connection before it
+ * returns the connection.
  *
- * <p>Session timeouts range from 500 milliseconds to 1 minute. Thread-safe.
+ * <p>The session timeout can be 500 milliseconds to 1 minute. This class is thread-safe.
+ *
+ * <p>If a session's connection breaks while your pool is exhausted, the session switches to the notification
+ * connection. You can lose your locks and other leases if that connection breaks too, or if a pooler such as PgBouncer
+ * has no free server connection. To rule out both cases, pass a data source that only Quorate uses and that connects
+ * directly to the server. Your own transactions can stay on your pool, because a {@link PostgresFence} works with any
+ * connection to the same database.
  */
 public final class PostgresBackend implements Backend {
 
@@ -74,12 +78,14 @@ public final class PostgresBackend implements Backend {
         };
     }
 
-    /** Creates a backend with the default options. It contacts nothing yet, and never closes the data source. */
+    /**
+     * Creates a backend with the default options. The backend does not connect yet, and never closes the data source.
+     */
     public static PostgresBackend create(DataSource dataSource) {
         return create(dataSource, PostgresOptions.builder().build());
     }
 
-    /** Creates a backend. It contacts nothing yet, and never closes the data source. */
+    /** Creates a backend. The backend does not connect yet, and never closes the data source. */
     public static PostgresBackend create(DataSource dataSource, PostgresOptions options) {
         return new PostgresBackend(
                 requireNonNull(dataSource, "dataSource"), requireNonNull(options, "options"), UnaryOperator.identity());

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
 /**
- * Protects transactions with a lease: <b>a protected transaction commits before the next holder gets the lease, or not
- * at all.</b> The application's tables need no token column.
+ * Lets PostgreSQL refuse a commit from a process that has lost its lock. The <i>lease</i> represents your hold on the
+ * lock. <b>A transaction that you {@linkplain #protect protect} commits before the next holder gets the lease, or not
+ * at all.</b> Your tables need no column for a fencing token.
  *
  * <pre>{@code
  * PostgresFence fence = PostgresFence.of(quorate);
@@ -35,12 +36,13 @@ import org.postgresql.PGConnection;
  * }
  * }</pre>
  *
- * <p>It works with every {@link Lease}: that of a lock, a leader, a job's run, a shard or a task. The tables must be in
- * the database of the client's backend. Acquire the lease before the transaction begins, and release it after the
- * transaction has ended.
+ * <p>The fence works with every {@link Lease}: that of a lock, a leader, a job's run, a shard or a task. Your tables
+ * must be in the same database as Quorate's tables. Acquire the lease before the transaction begins, and release it
+ * after the transaction has ended.
  *
- * <p>The server checks the lease inside the commit, and keeps it from ending until the commit is over. An open
- * transaction does not hold the lease, so a frozen holder loses it as usual. Immutable and thread-safe.
+ * <p>The server checks the lease inside the commit, and keeps the lease from ending until the commit is over. Before
+ * the commit, an open transaction does not keep the lease alive, so a frozen process loses its lease as usual.
+ * Immutable and thread-safe.
  */
 public final class PostgresFence {
 
@@ -76,8 +78,8 @@ public final class PostgresFence {
      * Returns a fence for the leases of a client.
      *
      * @param client a {@link io.quorate.Quorate} on a {@link PostgresBackend}
-     * @throws IllegalArgumentException if the client has another backend. If it has no session yet, {@link #protect}
-     *     checks that
+     * @throws IllegalArgumentException if the client's backend is not PostgreSQL. If the client has no session yet,
+     *     {@link #protect} makes this check instead
      */
     public static PostgresFence of(RecipeHost client) {
         RecipeContext context = requireNonNull(client, "client").context();
@@ -95,8 +97,9 @@ public final class PostgresFence {
     }
 
     /**
-     * Returns a fence that also lets the server end a protected transaction that is idle for too long. A frozen holder
-     * cannot commit, but it keeps its row locks, and the next holder may need them.
+     * Returns a fence that also lets the server end a protected transaction that is idle for too long. Without this
+     * timeout, a frozen process keeps its row locks even after it has lost its lease. Those row locks can block the
+     * next holder of the lease.
      *
      * @param timeout the longest pause between two statements of the transaction; from 1 millisecond to 1 day
      */
@@ -109,20 +112,23 @@ public final class PostgresFence {
     }
 
     /**
-     * Protects the connection's current transaction. Call it anywhere in the transaction. A rollback to a savepoint
-     * from before the call takes the protection back. After {@code SET ROLE}, either that role or the login role needs
-     * the rights to Quorate's schema. The transaction keeps its role.
+     * Protects the connection's current transaction with a lease. You can call this method at any point in the
+     * transaction. If it throws, the transaction cannot commit, so roll it back.
      *
-     * <p>It takes one round trip on the calling thread. Beginning a pool's transaction adds one, and so does the
-     * driver's {@code autosave=always}. If it throws, the transaction cannot commit; roll it back. With
-     * {@code autosave=always}, it has then lost its savepoints, too.
+     * <p>If the lease ends after this call, the commit fails with an exception that {@link #isRefusal} recognizes. At
+     * an isolation level above {@code READ COMMITTED}, the commit fails with a serialization failure (SQLSTATE 40001)
+     * instead. If you roll back to a savepoint from before this call, the transaction is no longer protected.
      *
-     * <p>If the lease ends later, the commit fails with an exception that {@link #isRefusal} recognizes. Above
-     * {@code READ COMMITTED} it fails with the serialization failure 40001 instead.
+     * <p>The call takes one round trip on the calling thread. On a pooled connection whose transaction has not begun
+     * yet, it takes one more. The driver setting {@code autosave=always} also adds a round trip. With that setting, a
+     * failed call also discards the transaction's savepoints.
+     *
+     * <p>If you use {@code SET ROLE}, either that role or the login role needs the rights to Quorate's schema. After
+     * this call, the transaction has the same role as before.
      *
      * @throws OwnershipLostException if the lease has ended
-     * @throws IllegalArgumentException if the connection is in auto-commit mode, or leads to a standby or to another
-     *     database than that of the backend
+     * @throws IllegalArgumentException if the connection is in auto-commit mode, is connected to a standby, or is not
+     *     connected to the backend's database
      * @throws SQLException if the statement fails for another reason
      */
     public void protect(Connection connection, Lease lease) throws SQLException {
@@ -177,9 +183,10 @@ public final class PostgresFence {
     }
 
     /**
-     * Protects the transaction like {@link #protect} if it runs in the backend's database. In any other database, only
-     * the client checks the lease, and the transaction stays usable. Use it if connections lead to several databases.
-     * It takes two more round trips.
+     * Protects the transaction like {@link #protect} if it runs in the backend's database. In any other database, this
+     * method only checks that the client still holds the lease. The transaction can then continue, but its commit is
+     * not protected. Use this method if your application has several databases. It takes two more round trips than
+     * {@code protect}.
      *
      * @return whether the transaction is protected
      * @throws OwnershipLostException if the lease has ended; roll the transaction back
@@ -281,7 +288,7 @@ public final class PostgresFence {
 
     /**
      * Returns whether a failure, or one of its causes, is the server's refusal to commit because the lease has ended.
-     * The transaction has then changed nothing. Its SQLSTATE is {@code QR001}.
+     * The transaction has then changed nothing. The SQLSTATE of the refusal is {@code QR001}.
      */
     public static boolean isRefusal(Throwable failure) {
         return SqlFailures.causes(failure)

@@ -6,7 +6,14 @@ import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
-/** The options of a {@link PostgresBackend}. Immutable; made by a {@linkplain #builder() builder}. */
+/**
+ * The immutable options of a {@link PostgresBackend}.
+ *
+ * <pre>{@code
+ * PostgresOptions options = PostgresOptions.builder().schema("coordination").build();
+ * Backend backend = PostgresBackend.create(dataSource, options);
+ * }</pre>
+ */
 public final class PostgresOptions {
 
     private static final Pattern SCHEMA_NAME = Pattern.compile("(?!pg_|public$)[a-z_][a-z0-9_]{0,62}");
@@ -65,8 +72,8 @@ public final class PostgresOptions {
         private Builder() {}
 
         /**
-         * Sets the schema that has Quorate's tables and nothing else. The default is {@code quorate}. Clients
-         * coordinate only if they use the same schema.
+         * Sets the schema for Quorate's tables. Put nothing else into that schema. The default is {@code quorate}.
+         * Clients coordinate only if they use the same schema.
          *
          * @param name up to 63 lower-case letters, digits and underscores; not {@code public}
          */
@@ -80,8 +87,8 @@ public final class PostgresOptions {
         }
 
         /**
-         * Sets whether the backend creates a missing schema and upgrades an older one, which is the default. Switch it
-         * off if Flyway, Liquibase or an administrator runs the scripts below {@code db/quorate} in the jar.
+         * Sets whether the backend creates a missing schema and upgrades an older one. The default is true. Set it to
+         * false if Flyway, Liquibase or an administrator runs the scripts in the jar's folder {@code db/quorate}.
          */
         public Builder createSchema(boolean create) {
             this.createSchema = create;
@@ -89,9 +96,9 @@ public final class PostgresOptions {
         }
 
         /**
-         * Sets how long the backend waits for the server when it opens or closes a session, or describes the server:
-         * from 1 second to 1 hour, 5 seconds by default. Opening waits up to seven times as long for the data source,
-         * which may try several hosts.
+         * Sets how long the backend waits for the server when opening a session, closing a session, or reading the
+         * server's status. The range is 1 second to 1 hour, and the default is 5 seconds. When it opens a session, the
+         * backend waits up to seven times as long for a connection, because the data source may try several hosts.
          */
         public Builder connectionTimeout(Duration timeout) {
             this.connectionTimeout = Bounds.requireBetween(
@@ -100,9 +107,12 @@ public final class PostgresOptions {
         }
 
         /**
-         * Sets how often the backend asks for changes behind a pooler, while it has a watch: from 1 millisecond to 10
-         * seconds, 50 milliseconds by default. An idle backend asks less often: after a tenth of the time since its
-         * last write or change, up to 1 second.
+         * Sets how often the backend polls for changes if it connects through a pooler such as PgBouncer. The range is
+         * 1 millisecond to 10 seconds, and the default is 50 milliseconds. The backend polls only while a client
+         * watches for a change.
+         *
+         * <p>An idle backend polls less often. The interval grows to a tenth of the idle time, up to 1 second. The idle
+         * time starts again whenever the backend writes or sees a change.
          */
         public Builder pollInterval(Duration interval) {
             this.pollInterval =
@@ -111,9 +121,13 @@ public final class PostgresOptions {
         }
 
         /**
-         * States that a failover never loses a commit, as with synchronous replication. Writes then continue at once
-         * after a promotion. By default they wait for the longest session timeout, because the former primary may have
-         * granted leases that the new one does not know. If the statement is wrong, a lock can have two holders.
+         * Declares that a failover of your database never loses a commit, as with synchronous replication. Quorate's
+         * writes then continue as soon as a standby is promoted. <b>If a failover does lose a commit, a lock can have
+         * two holders.</b>
+         *
+         * <p>The default is false. Quorate then assumes that the old primary may have granted locks that the new
+         * primary does not know about. To let those locks expire, Quorate delays its writes after a failover by the
+         * longest session timeout that any client has used.
          */
         public Builder losslessFailover(boolean lossless) {
             this.losslessFailover = lossless;

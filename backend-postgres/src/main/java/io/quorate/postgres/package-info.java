@@ -1,10 +1,11 @@
 /**
- * The backend for PostgreSQL, and transactions that a lease protects.
+ * The backend for PostgreSQL.
  *
- * <p>Begin with {@link io.quorate.postgres.PostgresBackend} and {@link io.quorate.postgres.PostgresFence}.
+ * <p>{@link io.quorate.postgres.PostgresBackend} stores Quorate's state in your database.
+ * {@link io.quorate.postgres.PostgresFence} lets the database refuse a commit from a process that has lost its lock.
  *
- * <p>The server does most of the work. The resource {@code db/quorate/schema.sql} has its tables and functions, and
- * explains revisions, stamps and epochs. Each exchange of a session is one call of a procedure.
+ * <p>The database server does most of the work: each round trip of a session calls one stored procedure. The resource
+ * {@code db/quorate/schema.sql} defines and explains the tables and functions.
  */
 @NullMarked
 package io.quorate.postgres;

@@ -20,24 +20,37 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Apache ZooKeeper as a backend.
+ * Stores Quorate's state in Apache ZooKeeper, through Apache Curator. Use this class if you need more options than a
+ * {@code zookeeper://} URI offers:
  *
- * <p>Every session has a Curator client of its own, so that its entries, watches and connection end together. A session
- * is never replaced: once the servers have ended it, it stays expired.
+ * <pre>{@code
+ * ZooKeeperOptions options = ZooKeeperOptions.builder("zk1:2181,zk2:2181,zk3:2181").build();
+ * try (Backend backend = ZooKeeperBackend.create(options);
+ *         Quorate quorate = Quorate.open(backend)) {
+ *     quorate.lock("orders/42").run(lease -> shipOrder(42));
+ * }
+ * }</pre>
  *
- * <p>The default session timeout is 30 seconds, or the nearest one that the options and the servers allow.
+ * <p>The default session timeout is 30 seconds, or the nearest value that the options and the servers allow. The
+ * {@linkplain ZooKeeperOptions.Builder#minSessionTimeout minimum} is 4 seconds by default.
  *
- * <p>Values are stored unchanged as the data of nodes, so that other tools can read them. A revision is a zxid. The
- * adapter keeps nodes of its own below {@code /quorate} in its namespace, and creates them with the first session.
- * Servers and clients of version 3.9 or newer report the revisions of events. Older servers, from 3.6 on, and older
- * clients, from 3.7 on, cost some more requests.
+ * <p>The backend needs ZooKeeper servers of version 3.6 or newer, and a ZooKeeper client of version 3.7 or newer. If
+ * the servers or the client are older than 3.9, the backend sends a few more requests, because watch events then lack
+ * the transaction id of the change.
  *
- * <p>If another tool deletes an entry and creates it again, {@code Unchanged} guards and expected revisions may accept
- * the new entry, because ZooKeeper cannot distinguish the two. This does not happen with entries that only Quorate
- * changes, unless an operator deletes the nodes below {@code /quorate}. The adapter then creates these nodes again.
- * Leases remain valid.
+ * <p>Each session has its own Curator client, so the session's ephemeral nodes, watches and connection end together. An
+ * expired session stays expired: the backend does not let Curator replace it.
  *
- * <p>Thread-safe.
+ * <p>The backend stores each value unchanged as the data of a ZooKeeper node, so other tools can read it. The revision
+ * of an entry is the ZooKeeper transaction id (zxid) of its last change. The first session also creates a few
+ * bookkeeping nodes below {@code /quorate} in the backend's namespace.
+ *
+ * <p>If another tool deletes an entry and creates it again, ZooKeeper's version check cannot tell the new entry from
+ * the old one. A write with an {@code Unchanged} guard or an expected revision may then succeed although the entry was
+ * replaced. For entries that only Quorate changes, the bookkeeping nodes prevent this error, unless an operator deletes
+ * those nodes. The backend recreates deleted bookkeeping nodes, and clients keep their locks and other leases.
+ *
+ * <p>This class is thread-safe.
  */
 public final class ZooKeeperBackend implements Backend {
 
@@ -78,7 +91,7 @@ public final class ZooKeeperBackend implements Backend {
         return backend;
     }
 
-    /** Returns the configuration. */
+    /** Returns the options of this backend. */
     public ZooKeeperOptions config() {
         return config;
     }

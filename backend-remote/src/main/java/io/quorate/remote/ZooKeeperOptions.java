@@ -28,7 +28,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of a ZooKeeper backend: servers, credentials, access rights and limits.
  *
- * <p>Immutable. Create them with {@link #builder}.
+ * <pre>{@code
+ * ZooKeeperOptions options = ZooKeeperOptions.builder("zk1:2181,zk2:2181,zk3:2181")
+ *         .connectionTimeout(Duration.ofSeconds(5))
+ *         .build();
+ * Backend backend = ZooKeeperBackend.create(options);
+ * }</pre>
+ *
+ * <p>The options are immutable. Create them with {@link #builder}.
  */
 public final class ZooKeeperOptions {
 
@@ -88,9 +95,9 @@ public final class ZooKeeperOptions {
     }
 
     /**
-     * Returns a builder for an ensemble, with defaults for everything else.
+     * Returns a builder for the given servers, such as {@code zk1:2181,zk2:2181}, with defaults for all other options.
      *
-     * @throws IllegalStateException if ZooKeeper's client, Curator or Guava is too old, naming the versions
+     * @throws IllegalStateException if ZooKeeper's client, Curator or Guava is too old. The message names the versions
      */
     public static Builder builder(String connectString) {
         Libraries.check();
@@ -173,10 +180,13 @@ public final class ZooKeeperOptions {
         return ticker;
     }
 
-    /** The identity of the client. */
+    /** Says how the client logs in to ZooKeeper. */
     public sealed interface Authentication {
 
-        /** No login of its own. TLS client certificates, a JAAS section and a Curator builder may still log in. */
+        /**
+         * Configures no login. The client can still log in through a TLS certificate, a JAAS section or your Curator
+         * builder.
+         */
         record None() implements Authentication {}
 
         /**
@@ -200,7 +210,10 @@ public final class ZooKeeperOptions {
             }
         }
 
-        /** SASL, configured by the client properties and the login configuration of the virtual machine. */
+        /**
+         * Logs in with SASL. Configure it with {@link ZooKeeperOptions.Builder#clientProperties} and the JVM's JAAS
+         * configuration.
+         */
         record Sasl() implements Authentication {}
     }
 
@@ -239,8 +252,9 @@ public final class ZooKeeperOptions {
     public sealed interface AccessControl {
 
         /**
-         * The lists of a Curator builder's {@code aclProvider}. Without one: all rights for the creator if the options
-         * have an {@link Authentication}, otherwise all rights for all clients.
+         * Chooses the access rights based on the other options. This is the default access control. If your Curator
+         * builder has an {@code aclProvider}, that provider decides. Otherwise, the rights are {@link CreatorOnly} with
+         * a digest or SASL {@link Authentication}, and {@link Open} without one.
          */
         record Automatic() implements AccessControl {}
 
@@ -251,7 +265,7 @@ public final class ZooKeeperOptions {
         record CreatorOnly() implements AccessControl {}
 
         /**
-         * A given list.
+         * The rights of an access control list that you supply.
          *
          * @param acl ZooKeeper's access control list, not empty
          */
@@ -305,7 +319,9 @@ public final class ZooKeeperOptions {
         return new AuthInfo("digest", text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns all options except secrets. Of the client properties, it contains only the names. */
+    /**
+     * Returns all options except secrets. The string lists the names of the client properties, but not their values.
+     */
     @Override
     public String toString() {
         return "ZooKeeperOptions[connectString=" + connectString()
@@ -373,16 +389,19 @@ public final class ZooKeeperOptions {
             this.ticker = from.ticker;
         }
 
-        /** Sets the servers, {@code host:port} separated by commas, without a chroot: use the namespace for that. */
+        /**
+         * Sets the servers, as {@code host:port} pairs separated by commas. Do not append a chroot path: use
+         * {@link #namespace} instead.
+         */
         public Builder connectString(String value) {
             this.connectString = value;
             return this;
         }
 
         /**
-         * Sets the time for which opening and closing a session wait for a server. Positive; 10 seconds by default, and
-         * 20 if the Curator builder has its own {@code zookeeperFactory}. A closing session waits a quarter of this
-         * time for its operations in flight, and then fails the remaining ones.
+         * Sets how long the backend waits for a server when it opens or closes a session. The value must be positive.
+         * The default is 10 seconds, or 20 seconds if the Curator builder has its own {@code zookeeperFactory}. A
+         * closing session waits a quarter of this time for its operations in flight, and then fails the remaining ones.
          */
         public Builder connectionTimeout(Duration value) {
             this.connectionTimeout = value;
@@ -390,16 +409,16 @@ public final class ZooKeeperOptions {
         }
 
         /**
-         * Sets the key below which all entries of this backend are. Backends that share data must have the same
-         * namespace, because it also contains the nodes by which the adapter recognizes entries that were created
-         * again.
+         * Sets the path below which this backend stores all its entries. The default is the root. Backends that access
+         * the same entries must have exactly the same namespace. Otherwise they use separate bookkeeping nodes, and one
+         * backend may not notice that another has deleted and recreated an entry.
          */
         public Builder namespace(Key value) {
             this.namespace = value;
             return this;
         }
 
-        /** Sets the identity of the client. */
+        /** Sets how the client logs in. The default is {@link Authentication.None}. */
         public Builder authentication(Authentication value) {
             this.authentication = value;
             return this;
@@ -412,30 +431,32 @@ public final class ZooKeeperOptions {
         }
 
         /**
-         * Sets properties of ZooKeeper's client for this backend alone, such as TLS and SASL settings, named as in
-         * ZooKeeper's {@code ZKClientConfig}. Their values do not appear in logs or messages. They take precedence over
-         * the system properties. The client always accepts replies of 320 MiB, and restores its watches.
+         * Sets properties of ZooKeeper's client for this backend alone, such as TLS and SASL settings. Use the property
+         * names of ZooKeeper's {@code ZKClientConfig}. These properties override the JVM's system properties, and their
+         * values do not appear in logs or messages. Regardless of these properties, the client accepts replies of up to
+         * 320 MiB, and restores its watches after it reconnects.
          */
         public Builder clientProperties(Map<String, String> value) {
             this.clientProperties = value;
             return this;
         }
 
-        /** Sets the largest value of an entry, in bytes. */
+        /** Sets the maximum size of an entry's value, in bytes. The default is 512 KiB. */
         public Builder maxValueBytes(int value) {
             this.maxValueBytes = value;
             return this;
         }
 
-        /** Sets the largest number of guards and operations in one commit. */
+        /** Sets the maximum number of guards (conditions) and operations in one commit. The default is 128. */
         public Builder maxCommitSize(int value) {
             this.maxCommitSize = value;
             return this;
         }
 
         /**
-         * Sets the largest request, in bytes. It must not exceed the {@code jute.maxbuffer} of the servers. The paths
-         * of the entries that one session owns may take twice as much.
+         * Sets the maximum size of a request, in bytes. It must not exceed the {@code jute.maxbuffer} of the servers.
+         * This value also limits a session's ephemeral nodes, such as those of its locks. The backend refuses to create
+         * another one if their paths together would exceed twice this size.
          */
         public Builder maxRequestBytes(int value) {
             this.maxRequestBytes = value;
@@ -443,10 +464,12 @@ public final class ZooKeeperOptions {
         }
 
         /**
-         * Sets whether the first commit or backup creates the namespace and the adapter's own nodes, instead of the
-         * first session. It is meant for tools that only read, which then leave nothing behind after a mistyped
-         * namespace. While the nodes are missing, a snapshot may report an older revision than the ensemble's. The
-         * default is false.
+         * Sets whether to delay creating the namespace and the backend's bookkeeping nodes until the first commit or
+         * backup. The default is false: the first session creates them.
+         *
+         * <p>Use this option for a tool that only reads, so that a mistyped namespace leaves no nodes behind. While the
+         * nodes are missing, a snapshot that you read may report a revision that is older than the servers' latest
+         * revision.
          */
         public Builder deferSetup(boolean value) {
             this.deferSetup = value;
@@ -454,8 +477,8 @@ public final class ZooKeeperOptions {
         }
 
         /**
-         * Sets the shortest session timeout that the servers grant; twice their {@code tickTime} unless they are
-         * configured otherwise.
+         * Sets the shortest session timeout that a client may ask for. The default is 4 seconds. Set it to the shortest
+         * timeout that your servers grant. By default, that is twice their {@code tickTime}.
          */
         public Builder minSessionTimeout(Duration value) {
             this.minSessionTimeout = value;
@@ -463,8 +486,8 @@ public final class ZooKeeperOptions {
         }
 
         /**
-         * Sets the longest session timeout that a client may ask for; one day by default. If the servers grant less,
-         * the session takes that and logs a warning.
+         * Sets the longest session timeout that a client may ask for; one day by default. If the servers grant a
+         * shorter timeout than the client asks for, the session uses the shorter timeout and logs a warning.
          */
         public Builder maxSessionTimeout(Duration value) {
             this.maxSessionTimeout = value;
@@ -472,13 +495,15 @@ public final class ZooKeeperOptions {
         }
 
         /**
-         * Sets the source of the builder of each session's Curator client. The backend also calls it when it is
-         * created, and during an outage to look for new addresses. It never changes a builder.
+         * Sets a supplier of Curator builders, so that you can reuse your Curator settings. The backend creates the
+         * Curator client of each session from such a builder, and never changes the builder. It also calls the supplier
+         * in {@link ZooKeeperBackend#create}, and during an outage to look for new server addresses.
          *
-         * <p>The builder's servers take precedence, and its namespace contains that of these options. Each session
-         * starts and closes its ensemble provider. Its {@code aclProvider} runs on the session's event loop and must
-         * not block. The guide to the backends lists the settings that are refused or have another meaning than in
-         * Curator.
+         * <p>The Curator builder's servers take precedence over {@link #connectString}, and {@link #namespace} is
+         * relative to the Curator builder's namespace. Each session starts and closes the builder's
+         * {@code ensembleProvider}. The {@code aclProvider} must not block, because it runs on the thread that
+         * processes the session's events. The guide to the backends lists the Curator settings that Quorate refuses or
+         * treats differently.
          */
         public Builder curator(Supplier<CuratorFrameworkFactory.Builder> value) {
             this.curator = value;
@@ -495,7 +520,7 @@ public final class ZooKeeperOptions {
         /**
          * Returns the options.
          *
-         * @throws IllegalArgumentException if a value is out of its range, naming it
+         * @throws IllegalArgumentException if a value is out of its range. The message names the option
          */
         public ZooKeeperOptions build() {
             return new ZooKeeperOptions(this);

@@ -24,45 +24,63 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A circuit breaker that shares its trial calls with the other instances of an application.
+ * Stops your application from calling a service that keeps failing.
  *
- * <p><b>Each instance has an ordinary breaker.</b> It opens when its own calls reach a
- * {@linkplain CircuitBreakerOptions.Builder#failureRateThreshold rate} or, if you set that option,
- * {@linkplain CircuitBreakerOptions.Builder#consecutiveFailureThreshold fail in a row}. After
- * {@link CircuitBreakerOptions#waitDurationInOpenState()}, a call begins a
- * {@linkplain CircuitBreakerOptions.Builder#permittedNumberOfCallsInHalfOpenState trial}, which closes the breaker or
- * opens it again. An instance whose calls succeed stays closed, unless an operator overrides it.
+ * <pre>{@code
+ * CircuitBreaker breaker = quorate.circuitBreaker("bank");
+ * try {
+ *     return breaker.call(() -> bank.charge(order));
+ * } catch (CircuitBreakerOpenException e) {
+ *     return chargeLater(order, e.retryAfter()); // The bank was not called.
+ * }
+ * }</pre>
  *
- * <p><b>The instances share their trials.</b> After its first trial has failed, an instance takes turns with the others
- * that have the same outage. As soon as one succeeds, all try again. Each permits its own trial after at most three of
- * its waits.
+ * <p><b>Each instance of your application has its own breaker.</b> The breaker is normally <i>closed</i>, and lets all
+ * calls pass. It <i>opens</i> when {@linkplain CircuitBreakerOptions.Builder#failureRateThreshold too many} of this
+ * instance's calls fail, and then rejects calls. If this instance's calls succeed, its breaker stays closed, unless an
+ * operator forces the breaker open with an <i>override</i>.
  *
- * <p><b>A call never waits for the backend.</b> It reads the state and counts its outcome in memory. A closed breaker
- * sends nothing to the backend. Without the backend, or after its client is closed, the breaker is an ordinary one. It
- * obeys the last override that it saw until that ends.
+ * <p>The breaker stays open for the {@linkplain CircuitBreakerOptions.Builder#waitDurationInOpenState wait duration}.
+ * After that, your next call starts a <i>trial</i>:
+ * {@linkplain CircuitBreakerOptions.Builder#permittedNumberOfCallsInHalfOpenState a few calls} pass, to test whether
+ * the service has recovered. Their results close the breaker or open it again.
  *
- * <p><b>Unused names.</b> Five minutes after its last call, a breaker closes, unless it still waits in the open state.
- * Ten minutes later, the client forgets a breaker that has no listener and that the application does not refer to. It
- * remembers the options of the first 1,000 names that have their own. If you have more, pass the options each time.
+ * <p><b>The instances share their trials,</b> so that the failing service receives fewer calls. Each instance makes its
+ * first trial without waiting for the others. If that trial fails, the instance takes turns with the other instances
+ * whose breakers are open. As soon as one trial succeeds, all instances try the service again. A breaker that waits for
+ * other instances stays open for at most three times its wait duration, and then permits a trial anyway.
  *
- * <p><b>After its client is closed,</b> listeners receive no more changes. {@link #onChange} and the methods for
- * overrides throw {@link SessionClosedException}, or fail their future with it.
+ * <p><b>A call never waits for the backend,</b> because the breaker decides in memory. A closed breaker sends nothing
+ * to the backend. If the backend is unreachable, the breaker keeps working without sharing its trials. An override that
+ * the breaker already knows stays in effect until it expires.
  *
- * <p>All code of a client that asks for one name gets the same object, which needs no closing. Instances may have
- * different options, for example during a deployment; each applies only its own. Safe for use by many threads.
+ * <p>A client returns the same breaker object each time you ask for the same name. The breaker is thread-safe and needs
+ * no cleanup. Instances may have different options, for example during a deployment. Each instance applies only its own
+ * options.
+ *
+ * <p><b>Unused breakers.</b> A breaker returns to the closed state once it has had no call for five minutes and its
+ * wait duration is over. Ten minutes later, the client discards the breaker, unless it has a listener or your code
+ * still refers to it. If you ask for that name again, the client creates a new breaker with the same options. However,
+ * the client remembers custom options only for the first 1,000 names. If more breakers have custom options, pass the
+ * options each time you get a breaker.
+ *
+ * <p><b>After you close the client,</b> the breaker keeps working as if the backend were unreachable, but its listeners
+ * receive no more changes. {@link #onChange} and the methods for overrides throw {@link SessionClosedException}, or
+ * return a future that fails with that exception.
  */
 public interface CircuitBreaker {
 
     /**
-     * Returns the client's circuit breaker of a name, and throws if that began with other options. If the client has
-     * none, starts one with the given options.
+     * Returns the client's circuit breaker with the given name, and throws if that breaker was created with other
+     * options. If the client has no such breaker yet, this method creates one with the given options.
      *
-     * <p>The first breaker of a client waits for the overrides, so that its first call obeys them. It waits at most for
-     * the operation timeout, or one second without a connection, and then decides alone. It does not wait in a
-     * callback, or after {@link #connectAsync}.
+     * <p>When a client creates its first breaker, this method reads the operators' overrides from the backend, so that
+     * they apply even to your first call. The method waits at most for the client's operation timeout, or for one
+     * second if the client is disconnected. After that time, it returns a breaker that does not know the overrides yet.
+     * The method does not wait if you call it from a Quorate callback, or after {@link #connectAsync}.
      *
-     * @throws IllegalArgumentException if the breaker began with other options in this client. The predicates are not
-     *     compared, because a lambda may be another object each time
+     * @throws IllegalArgumentException if this client created the breaker with other options. The predicates in the
+     *     options are not compared, because a lambda may be a different object each time
      * @throws InvalidKeyException if the name is empty
      * @throws SessionClosedException if the client is closed
      */
@@ -71,7 +89,8 @@ public interface CircuitBreaker {
     }
 
     /**
-     * Returns the breakers that a client has created and not yet forgotten, in no particular order. Sends no request.
+     * Returns the breakers that a client has created and not yet discarded, in no particular order. This method sends
+     * no request to the backend.
      *
      * @throws io.quorate.SessionClosedException if the client is closed
      */
@@ -82,11 +101,13 @@ public interface CircuitBreaker {
     }
 
     /**
-     * Reads the shared states in the background, for code that must not block. After this call, creating a breaker
-     * never waits, and breakers decide alone until the future completes.
+     * Starts loading the data that the instances share about their breakers: the overrides, and which instance may test
+     * a service next. Use this method in code that must not block, because creating a breaker afterwards never waits
+     * for the backend. Until the future completes, each breaker decides only from the calls of this instance.
      *
-     * @return completes on the callback executor when the client knows the states. It never completes while the backend
-     *     is down, so wait with a timeout. It fails with {@link SessionClosedException} if the client is closed
+     * @return a future that completes on the callback executor when the client has loaded the data. The future stays
+     *     incomplete while the backend is down, so wait for it with a timeout. It fails with
+     *     {@link SessionClosedException} if the client is closed
      */
     @Incubating
     static CompletableFuture<Void> connectAsync(RecipeHost host) {
@@ -98,7 +119,8 @@ public interface CircuitBreaker {
     }
 
     /**
-     * Like {@link #connectAsync}, but waits at most for the operation timeout of the client.
+     * Loads the breakers' shared data as {@link #connectAsync} does, and blocks until the data has arrived. This method
+     * waits at most for the client's operation timeout.
      *
      * @throws io.quorate.TimeoutExceededException if the backend did not answer in time
      * @throws InterruptedException if the thread is interrupted while it waits
@@ -108,125 +130,163 @@ public interface CircuitBreaker {
         BreakerRegistry.of(host).awaitConnection();
     }
 
-    /** Like {@link #override(ManualOverride)}, for tools. Starts no breaker. */
+    /**
+     * Sets an override as {@link #override(ManualOverride)} does, without creating a breaker in this client. This
+     * method is meant for administration tools.
+     */
     @ForAuthors
     static void overrideByName(RecipeHost host, String name, ManualOverride override) throws InterruptedException {
         new Overrides(host.context(), name).set(override);
     }
 
-    /** Like {@link #clearOverride()}, for tools. Starts no breaker. */
+    /**
+     * Ends an override as {@link #clearOverride()} does, without creating a breaker in this client. This method is
+     * meant for administration tools.
+     */
     @ForAuthors
     static void clearOverrideByName(RecipeHost host, String name) throws InterruptedException {
         new Overrides(host.context(), name).clear();
     }
 
-    /** Returns the name that all instances share. */
+    /** Returns the breaker's name, which is the same in all instances that share the breaker. */
     String name();
 
-    /** Returns the options by which this instance judges. */
+    /** Returns the options that the breaker currently uses in this instance. */
     CircuitBreakerOptions options();
 
     /**
-     * Replaces the options of this instance, from the next call on. Keeps the counts, unless the sliding window
-     * changes. Does not wait.
+     * Replaces the breaker's options in this instance, starting with the next call. The breaker keeps its counts of
+     * recent calls, unless you change {@code enabled} or the type or size of the sliding window. This method does not
+     * wait for the backend.
      */
     void reconfigure(CircuitBreakerOptions options);
 
     /**
-     * Returns the state and the counts of this instance, for health checks, metrics and display. Costs no backend
-     * operation.
+     * Returns the breaker's state and call counts in this instance, for health checks, metrics and display. This method
+     * sends no request to the backend.
      */
     @Incubating
     View view();
 
     /**
-     * Returns the state that a call of this instance would find now. That is {@link State#HALF_OPEN} as soon as a call
-     * may begin a trial. Asking begins no trial, so listeners see that state only after the call. Costs no backend
-     * operation.
+     * Returns the breaker's current state in this instance, without a request to the backend.
+     *
+     * <p>This method returns {@link State#HALF_OPEN} as soon as a trial is allowed, but does not start the trial.
+     * {@linkplain #onChange Listeners} see {@code HALF_OPEN} only when a call has started the trial.
      */
     State state();
 
     /**
-     * Changes the state of this instance, and forgets its calls. The breaker then decides by itself again. Does nothing
-     * during an override, or if the breaker is not enabled. Does not wait.
+     * Sets the breaker's state in this instance, and clears its counts of recent calls. From that state, the breaker
+     * continues to work as usual. This method does not wait for the backend. It does nothing during an override, or if
+     * the options disable the breaker.
      */
     void transitionTo(State state);
 
     /**
-     * Makes a call on this thread and without a timeout, or throws if the breaker rejects it. If the call returns a
-     * {@link CompletionStage}, it counts when that stage completes. {@link #callAsync} also reports a rejection through
-     * the future.
+     * Runs your call and counts its outcome, or throws if the breaker rejects the call. Your call runs on the calling
+     * thread, and the breaker does not limit how long it takes.
      *
-     * @return the result of the call. For a plain {@link CompletableFuture}, this is a second future, and completing
-     *     either of the two completes the other
-     * @throws CircuitBreakerOpenException if the breaker rejects the call, which is then not made
+     * <p>If your call returns a {@link CompletionStage}, the breaker counts the outcome when that stage completes. To
+     * receive a rejection as a failed future too, use {@link #callAsync}.
+     *
+     * @return the result of your call. If the result is a plain {@link CompletableFuture}, you get a second future that
+     *     is linked to it: completing either future completes the other
+     * @throws CircuitBreakerOpenException if the breaker rejects the call; your code did not run
      * @throws E if the call throws it
      */
     <T extends @Nullable Object, E extends Exception> T call(Work<T, E> call) throws E;
 
-    /** Like {@link #call}, for a call without a result. */
+    /** Works like {@link #call}, for a call that returns no result. */
     <E extends Exception> void run(Task<E> call) throws E;
 
     /**
-     * Makes an asynchronous call, unless the breaker rejects it. The returned future completes on the thread that
-     * completes the call. It also fails if the breaker rejects the call or the supplier throws. If you cancel it or end
-     * it with {@code orTimeout} or {@code completeOnTimeout}, the breaker cancels the call's own future. By default,
-     * each of these counts as a failure.
+     * Starts an asynchronous call, unless the breaker rejects it. The returned future completes with the outcome of
+     * your call, on the thread that completes your call. If the breaker rejects the call, the future fails with
+     * {@link CircuitBreakerOpenException}. The future also fails if your supplier throws an exception.
+     *
+     * <p>If you cancel the returned future, or if it times out through {@code orTimeout} or {@code completeOnTimeout},
+     * the breaker cancels the future that your supplier returned. By default, the call then counts as a failure.
      */
     <T extends @Nullable Object> CompletableFuture<T> callAsync(Supplier<? extends CompletionStage<T>> call);
 
     /**
-     * Returns a permission whose outcome you must report, or empty if the breaker rejects the call.
+     * Asks for permission to make one call, and returns empty if the breaker rejects the call. If you get a
+     * {@link Permission}, you must report the call's outcome to it.
      *
      * @return empty if the breaker rejects the call
      */
     Optional<Permission> tryAcquirePermission();
 
     /**
-     * Returns a permission whose outcome you must report, or throws if the breaker rejects the call.
+     * Asks for permission to make one call, and throws if the breaker rejects the call. You must report the call's
+     * outcome to the returned {@link Permission}.
      *
      * @throws CircuitBreakerOpenException if the breaker rejects the call
      */
     Permission acquirePermission();
 
     /**
-     * Overrides the breaker for all instances, and replaces an earlier override. The future completes on the callback
-     * executor of the client when the override is committed. Each instance obeys it when it sees it.
+     * Sets an override as {@link #override} does, without blocking. The future completes on the client's callback
+     * executor when the backend has stored the override.
      */
     @Incubating
     CompletableFuture<Void> overrideAsync(ManualOverride override);
 
-    /** Ends an override for all instances, if there is one. Otherwise like {@link #overrideAsync}. */
+    /**
+     * Ends the current override, if any, for all instances, without blocking. The future completes on the client's
+     * callback executor when the backend has removed the override.
+     */
     @Incubating
     CompletableFuture<Void> clearOverrideAsync();
 
     /**
-     * Overrides the breaker for all instances, and waits at most for the operation timeout of the client.
+     * Forces the breaker to reject all calls, or to let all calls pass, in every instance. The given override replaces
+     * any earlier one. Each instance obeys the override as soon as the backend notifies that instance. This method
+     * waits at most for the client's operation timeout.
      *
-     * @throws InterruptedException if the thread is interrupted while it waits; the override may hold
-     * @throws OutcomeUnknownException if the backend did not answer in time; the override may hold
-     * @throws BackendUnavailableException if there is no session; nothing was changed
-     * @throws IllegalStateException if the caller runs on an event loop, which would wait for itself
+     * @throws InterruptedException if the thread is interrupted while it waits; the override may have been set
+     * @throws OutcomeUnknownException if the backend did not answer in time; the override may have been set
+     * @throws BackendUnavailableException if the client has no session with the backend; nothing was changed
+     * @throws IllegalStateException if you call this method from an event loop thread, where blocking would deadlock
      */
     @Incubating
     void override(ManualOverride override) throws InterruptedException;
 
     /**
-     * Ends an override for all instances, and waits at most for the operation timeout of the client.
+     * Ends the current override, if any, for all instances. This method waits at most for the client's operation
+     * timeout.
      *
      * @throws InterruptedException if the thread is interrupted while it waits; the override may have ended
      * @throws OutcomeUnknownException if the backend did not answer in time; the override may have ended
-     * @throws BackendUnavailableException if there is no session; nothing was changed
-     * @throws IllegalStateException if the caller runs on an event loop, which would wait for itself
+     * @throws BackendUnavailableException if the client has no session with the backend; nothing was changed
+     * @throws IllegalStateException if you call this method from an event loop thread, where blocking would deadlock
      */
     @Incubating
     void clearOverride() throws InterruptedException;
 
     /**
-     * Registers a listener of later changes; {@link #state()} returns the current state. The callback executor of the
-     * client calls it for each change, in order. If it throws, the client logs that.
+     * Registers a listener for later changes of the breaker in this instance. To get the current state, call
+     * {@link #state()}. The client's callback executor calls the listener for each change, in order. If the listener
+     * throws an exception, the client logs it.
      *
-     * @return closes to end the calls, including those that already wait for the executor
+     * <p><b>The listener is not notified when the wait duration ends.</b> It sees {@link State#HALF_OPEN} only when a
+     * call starts a trial, as in Resilience4j by default. So if you pause a message consumer while the breaker is open,
+     * don't wait for a notification: without calls, no trial starts. Instead, resume the consumer after
+     * {@link CircuitBreakerOpenException#retryAfter()}:
+     *
+     * <pre>{@code
+     * try {
+     *     breaker.run(() -> deliver(message));
+     * } catch (CircuitBreakerOpenException e) {
+     *     consumer.pause();
+     *     requeue(message);
+     *     scheduler.schedule(() -> consumer.resume(), e.retryAfter().toNanos(), TimeUnit.NANOSECONDS);
+     * }
+     * }</pre>
+     *
+     * @return a subscription that removes the listener when you close it. Closing also discards the notifications that
+     *     are still waiting for the executor
      * @throws SessionClosedException if the client is closed
      */
     Subscription onChange(Consumer<? super Change> listener);
@@ -251,7 +311,7 @@ public interface CircuitBreaker {
         CLOSED,
         /** Calls are rejected. */
         OPEN,
-        /** A limited number of calls pass as probes; the others are rejected. */
+        /** A limited number of trial calls pass, to test the service. Other calls are rejected. */
         HALF_OPEN
     }
 
@@ -259,12 +319,14 @@ public interface CircuitBreaker {
      * A circuit breaker at one moment, as one instance sees it.
      *
      * @param name the name of the breaker
-     * @param state the state that a call would find, see {@link CircuitBreaker#state()}
-     * @param isShared whether this instance sees the turns of the others and the override now
-     * @param override the override that holds, if there is one
-     * @param window the calls of this instance within the sliding window, or those that opened the breaker
+     * @param state the breaker's state, as returned by {@link CircuitBreaker#state()}
+     * @param isShared whether this instance currently receives the overrides and the other instances' trials from the
+     *     backend
+     * @param override the operator's override that is in effect, if there is one
+     * @param window the counts of this instance's recent calls. If the breaker is open or half-open, these are the
+     *     calls that made it open
      * @param rejected the number of calls that this instance has rejected
-     * @param retryAfter the time until a call may pass again; empty if calls pass
+     * @param retryAfter the time until a call may pass again; empty if the breaker is closed
      */
     @Incubating
     record View(
@@ -282,9 +344,9 @@ public interface CircuitBreaker {
     }
 
     /**
-     * The numbers of calls in a period of time.
+     * The numbers of calls that a breaker has counted.
      *
-     * @param calls all calls that ended and count; at least {@code failures} and at least {@code slow}
+     * @param calls the total number of counted calls, including the failed and the slow ones
      * @param failures the calls that failed
      * @param slow the calls that took longer than the threshold for slow calls, whether they failed or not.
      */
@@ -294,7 +356,7 @@ public interface CircuitBreaker {
         /** No calls. */
         public static final CallCounts NONE = new CallCounts(0, 0, 0);
 
-        /** Checks the relations stated above. */
+        /** Checks that {@code failures} and {@code slow} are each between 0 and {@code calls}. */
         public CallCounts {
             if (failures < 0 || slow < 0 || calls < failures || calls < slow) {
                 throw new IllegalArgumentException(
@@ -302,24 +364,24 @@ public interface CircuitBreaker {
             }
         }
 
-        /** Returns the sum of both. */
+        /** Returns the sum of these counts and the given ones. */
         public CallCounts plus(CallCounts other) {
             return new CallCounts(calls + other.calls, failures + other.failures, slow + other.slow);
         }
     }
 
     /**
-     * A change of a circuit breaker, in one instance.
+     * A change of a circuit breaker's state or override, in one instance.
      *
      * @param name the name of the breaker
      * @param from the state before
      * @param to the state after; equal to {@code from} if only the override changed
-     * @param override the override that holds now, if there is one
+     * @param override the operator's override that is now in effect, if there is one
      */
     record Change(
             String name, State from, State to, @Incubating Optional<ManualOverride> override) {
 
-        /** Creates a change. Later releases may add components. */
+        /** Creates a change. Later releases of Quorate may add components to this record. */
         @ForAuthors
         public Change {}
 
@@ -330,17 +392,18 @@ public interface CircuitBreaker {
     }
 
     /**
-     * The permission to make one call. Its owner must call one of the three methods; otherwise a half-open breaker
-     * keeps the slot of the probe until its timeout.
+     * The permission to make one call. Always report the outcome afterwards, with {@link #onSuccess}, {@link #onError}
+     * or {@link #release}. Otherwise a half-open breaker waits for the outcome until the
+     * {@linkplain CircuitBreakerOptions.Builder#trialTimeout trial timeout} has passed.
      *
-     * <p>Only the first call of a method counts. Safe for use by many threads.
+     * <p>A permission counts only the first outcome that you report. It is thread-safe.
      */
     interface Permission {
 
         /** Reports that the call succeeded. */
         void onSuccess();
 
-        /** Reports that the call failed. The options decide whether that counts as a failure. */
+        /** Reports that the call threw an exception. The breaker's options decide whether it counts as a failure. */
         void onError(Throwable failure);
 
         /** Reports that the call was not made, or that its outcome says nothing about the service. */
@@ -348,21 +411,24 @@ public interface CircuitBreaker {
     }
 
     /**
-     * An operator's decision that replaces the breaker's own for all instances, until it is cleared or its time is
-     * over.
+     * An operator's instruction to reject all calls, or to let all calls pass, in every instance. The override lasts
+     * until an operator clears it or its time to live has passed.
      *
-     * <p>Each instance counts the time from the moment at which it saw the override. An instance that connects later
-     * compares its wall clock with that of the client that set the override, so a difference between these clocks
-     * shifts the end. The start and the end of an override close each breaker, and clear its counts.
+     * <p>When an override starts or ends, each breaker clears its counts and resets its own state to closed. A breaker
+     * that is forced open still rejects calls until the override ends.
      *
-     * @param mode the treatment of calls
-     * @param reason the reason, for people: 1 to {@value #MAX_REASON} printable characters, not blank
-     * @param timeToLive how long the override holds: whole milliseconds, 1 millisecond to 36,500 days
+     * <p>Each instance measures the time to live from the moment it receives the override. An instance that connects
+     * later computes the remaining time from its own wall clock and the override's timestamp. If that clock differs
+     * from the clock of the client that set the override, the override ends earlier or later on that instance.
+     *
+     * @param mode how the breaker treats calls during the override
+     * @param reason an explanation for operators: 1 to {@value #MAX_REASON} printable characters, not blank
+     * @param timeToLive how long the override lasts: whole milliseconds, 1 millisecond to 36,500 days
      */
     @Incubating
     record ManualOverride(Mode mode, String reason, Duration timeToLive) {
 
-        /** The greatest length of a reason. */
+        /** The maximum number of characters in a reason. */
         public static final int MAX_REASON = 256;
 
         private static final Duration MIN_TIME_TO_LIVE = Duration.ofMillis(1);
@@ -378,7 +444,7 @@ public interface CircuitBreaker {
             METRICS_ONLY
         }
 
-        /** Checks the ranges stated above. */
+        /** Checks that the reason and the time to live are valid. */
         public ManualOverride {
             requireNonNull(mode, "mode");
             if (reason.isBlank()) {

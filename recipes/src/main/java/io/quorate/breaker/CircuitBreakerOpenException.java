@@ -7,9 +7,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A circuit breaker rejected a call, which was therefore not made.
+ * Thrown when a circuit breaker rejects a call. The call was not made.
  *
- * <p>It has no stack trace, because rejected calls must cost little.
+ * <p>This exception has no stack trace, which keeps rejections cheap.
  */
 public final class CircuitBreakerOpenException extends QuorateException {
 
@@ -21,7 +21,7 @@ public final class CircuitBreakerOpenException extends QuorateException {
     /**
      * Creates an exception for a breaker in the given state.
      *
-     * @param reason the reason of an override that forces the state, or {@code null} if there is none
+     * @param reason the operator's reason for forcing the breaker open, or {@code null} if no override is in effect
      */
     public CircuitBreakerOpenException(
             String name, CircuitBreaker.State state, @Nullable String reason, Duration retryAfter) {
@@ -36,12 +36,15 @@ public final class CircuitBreakerOpenException extends QuorateException {
         this.retryAfter = retryAfter;
     }
 
-    /** Returns the state of the breaker. */
+    /** Returns the state of the breaker when it rejected the call. */
     public CircuitBreaker.State state() {
         return state;
     }
 
-    /** Returns the least time until a call may pass again; not negative. */
+    /**
+     * Returns how long you should wait before you try the call again. The duration is never negative. The breaker may
+     * reject that next call too, for example because another instance is testing the service.
+     */
     public Duration retryAfter() {
         return retryAfter;
     }

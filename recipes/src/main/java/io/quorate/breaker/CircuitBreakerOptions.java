@@ -22,22 +22,43 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a circuit breaker judges calls. An option that Resilience4j has too bears the same name and unit here.
+ * The immutable settings that decide when a {@link CircuitBreaker} opens and closes.
  *
- * <p>All options except the predicates can also be set as text, from a {@linkplain Builder#properties(Properties)
- * properties file} or a {@linkplain #codec() live configuration}. Many threads may call the predicates at the same
- * time. If a predicate throws, the call counts as a failure. In place of an {@code ExecutionException} or a
- * {@code CompletionException}, the predicates get its cause.
+ * <pre>{@code
+ * CircuitBreakerOptions options = CircuitBreakerOptions.builder()
+ *         .minimumNumberOfCalls(5)
+ *         .waitDurationInOpenState(Duration.ofSeconds(30))
+ *         .build();
+ * CircuitBreaker breaker = CircuitBreaker.of(quorate, "bank", options);
+ * }</pre>
  *
- * <p>Immutable; made by a {@linkplain #builder builder}.
+ * <p>You can also read the options from a {@linkplain Builder#properties(Properties) properties file} or a
+ * {@linkplain #codec() live configuration}. Options that take a lambda can be set only in code.
+ *
+ * <p><b>If you know Resilience4j:</b> the options that both libraries have use the same names and units, but several
+ * defaults differ. The following options also behave differently in Quorate:
+ *
+ * <ul>
+ *   <li>{@link Builder#permittedNumberOfCallsInHalfOpenState} is only an upper limit. Even if you permit three calls,
+ *       one success can close the breaker, and a failure of the first call opens it again.
+ *   <li>{@link Builder#waitDurationInOpenState} can be exceeded. While other instances test the service, the breaker
+ *       may stay open for up to three times this duration.
+ *   <li>{@link Builder#slowCallDurationThreshold} also applies to calls that are still running.
+ * </ul>
+ *
+ * <p><b>Predicates.</b> {@link Builder#recordException}, {@link Builder#ignoreException} and
+ * {@link Builder#recordResult} decide which calls count as failures. Many threads may call these predicates at the same
+ * time. If a call fails with an {@code ExecutionException} or a {@code CompletionException}, the predicates receive its
+ * cause. If your {@code recordException} or {@code ignoreException} predicate itself throws, the call counts as a
+ * failure.
  */
 public final class CircuitBreakerOptions {
 
-    /** The unit of a sliding window's size. */
+    /** The unit in which the sliding window is measured. The window holds the recent calls that the breaker counts. */
     public enum SlidingWindowType {
-        /** The window holds the latest calls, however old they are. */
+        /** The window holds the last {@code slidingWindowSize} calls, however old they are. */
         COUNT_BASED,
-        /** The window holds the calls of the latest seconds. */
+        /** The window holds the calls of the last {@code slidingWindowSize} seconds. */
         TIME_BASED
     }
 
@@ -159,17 +180,19 @@ public final class CircuitBreakerOptions {
         return values.slidingWindowType == SlidingWindowType.COUNT_BASED;
     }
 
-    /** Returns the nanoseconds for which the breaker stays open after a number of failed trials. */
+    /** Returns how long the breaker stays open after the given number of failed trials, in nanoseconds. */
     @ForAuthors
     public long waitNanos(int failedTrials) {
         return values.waits.get(Math.min(failedTrials, values.waits.size() - 1)).toNanos();
     }
 
     /**
-     * Returns a codec for a live configuration: these options, with those replaced that the configuration names. Its
-     * keys and values are those of {@link Builder#properties(Map)}.
+     * Returns a codec that reads options from a live configuration. Options that the configuration does not mention
+     * keep their values from this object. {@link Builder#properties(Map)} describes the keys and values.
      *
      * <pre>{@code
+     * ConfigWatcher<CircuitBreakerOptions> watcher =
+     *         ConfigWatcher.builder("breakers/bank", options.codec()).start(quorate);
      * watcher.onChange(change -> breaker.reconfigure(change.after().value()));
      * }</pre>
      */
@@ -217,7 +240,10 @@ public final class CircuitBreakerOptions {
         return asList().hashCode();
     }
 
-    /** Returns whether all other options are equal. A lambda that captures a variable is another object each time. */
+    /**
+     * Returns whether all options except the predicates are equal. Predicates cannot be compared reliably, because a
+     * lambda that captures a variable is a new object each time.
+     */
     @ForAuthors
     @SuppressWarnings("ReferenceEquality") // Only a shortcut.
     public boolean equalsWithoutPredicates(CircuitBreakerOptions other) {
@@ -254,7 +280,7 @@ public final class CircuitBreakerOptions {
         return "CircuitBreakerOptions" + shown;
     }
 
-    /** Collects options. Not thread-safe. */
+    /** Builds the options of a circuit breaker. A builder is not thread-safe. */
     public static final class Builder {
 
         private boolean enabled = true;
@@ -294,7 +320,10 @@ public final class CircuitBreakerOptions {
             this.recordResult = from.recordResult;
         }
 
-        /** Sets whether the breaker does anything. If not, every call of this instance passes uncounted. */
+        /**
+         * Sets whether the breaker is enabled in this instance; true by default. A disabled breaker lets every call
+         * pass, and counts none.
+         */
         public Builder enabled(boolean value) {
             this.enabled = value;
             return this;
@@ -307,9 +336,12 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets how many calls of an instance must fail in a row to open the breaker, whatever the rate and the
-         * {@linkplain #minimumNumberOfCalls minimum number of calls}. The default 0 turns this off. Slow calls count
-         * likewise. Only calls within the sliding window count.
+         * Sets how many calls of this instance must fail in a row to open the breaker. The default is 0, which turns
+         * this rule off.
+         *
+         * <p>The rule applies regardless of the failure rate and the {@linkplain #minimumNumberOfCalls minimum number
+         * of calls}. The same number of slow calls in a row also opens the breaker. Only calls within the sliding
+         * window count.
          */
         public Builder consecutiveFailureThreshold(int value) {
             this.consecutiveFailureThreshold = value;
@@ -317,23 +349,27 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets how many calls the window must hold before a rate may open the breaker; 1 or more, 20 by default. The
-         * size of a count-based window caps the number.
+         * Sets how many calls the sliding window must hold before the percentage of failed or slow calls can open the
+         * breaker; 1 or more, 20 by default. If a count-based window cannot hold that many calls, the breaker can open
+         * once the window is full.
          */
         public Builder minimumNumberOfCalls(int value) {
             this.minimumNumberOfCalls = value;
             return this;
         }
 
-        /** Sets whether the size of the window is in calls, which is the default, or in seconds. */
+        /**
+         * Sets whether {@link #slidingWindowSize} is a number of calls, which is the default, or a number of seconds.
+         */
         public Builder slidingWindowType(SlidingWindowType value) {
             this.slidingWindowType = requireNonNull(value, "slidingWindowType");
             return this;
         }
 
         /**
-         * Sets how many of its latest calls or seconds each instance judges; 1 to 1,000,000. The default is 100, or the
-         * minimum number of calls if a count-based window needs that.
+         * Sets the size of the sliding window, which holds the recent calls that the breaker counts. The size is 1 to
+         * 1,000,000 calls or seconds, depending on {@link #slidingWindowType}. The default is 100. For a count-based
+         * window, the default rises to {@link #minimumNumberOfCalls} if that number is larger.
          */
         public Builder slidingWindowSize(int value) {
             this.slidingWindowSize = OptionalInt.of(value);
@@ -341,8 +377,8 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets the time after which a call counts as slow, even if it never ends. The default zero stands for never,
-         * which saves two readings of the clock.
+         * Sets the time after which a call counts as slow, even if the call never ends. The default is zero, which
+         * means that no call counts as slow and the breaker does not measure how long calls take.
          */
         public Builder slowCallDurationThreshold(Duration value) {
             this.slowCallDurationThreshold = requireNonNull(value, "slowCallDurationThreshold");
@@ -355,18 +391,23 @@ public final class CircuitBreakerOptions {
             return this;
         }
 
-        /** Sets how long the breaker stays open before each trial; positive, 5 seconds by default. */
+        /**
+         * Sets how long the breaker stays open before it lets a trial call test the service; 1 millisecond to 365 days,
+         * 5 seconds by default. After a failed trial, the instances take turns with their trials. The breaker may then
+         * stay open for up to three times this duration.
+         */
         public Builder waitDurationInOpenState(Duration value) {
             this.waits = List.of(requireNonNull(value, "waitDurationInOpenState"));
             return this;
         }
 
         /**
-         * Sets a wait that depends on the attempt to close, such as an exponential back-off. It replaces
-         * {@link #waitDurationInOpenState}.
+         * Sets a function that computes how long the breaker stays open before each trial, for example for an
+         * exponential back-off. The function replaces {@link #waitDurationInOpenState}.
          *
-         * @param value this method calls it for the attempts 1 to 32; later attempts repeat the last wait. A wait is at
-         *     most 365 days
+         * @param value a function that receives the number of the next trial, counted from 1, and returns how long to
+         *     stay open before that trial. The builder calls the function immediately for trials 1 to 32. All later
+         *     trials use the duration of trial 32. Durations above 365 days are reduced to 365 days
          */
         public Builder waitIntervalFunctionInOpenState(IntFunction<Duration> value) {
             requireNonNull(value, "waitIntervalFunctionInOpenState");
@@ -378,9 +419,16 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets how many calls pass at most in one trial; 1 or more, 10 by default. A trial begins with a single call,
-         * whose failure opens the breaker again. After a success, the calls of the next second follow, and their rates
-         * decide.
+         * Sets the maximum number of calls in one trial; 1 or more, 10 by default. In a <i>trial</i>, a half-open
+         * breaker tests whether the service has recovered.
+         *
+         * <p>A trial begins with a single call. If that call fails or is slow, the breaker opens again. If it succeeds,
+         * further calls may pass. The trial ends when the maximum number of calls have finished. It ends earlier if one
+         * second has passed since the first success and no call is running. The breaker then closes, unless the trial's
+         * calls have reached {@link #failureRateThreshold} or {@link #slowCallRateThreshold}.
+         *
+         * <p>Unlike Resilience4j, the breaker does not wait for the maximum number of calls. If the first call succeeds
+         * and no other call arrives within a second, the breaker closes.
          */
         public Builder permittedNumberOfCallsInHalfOpenState(int value) {
             this.permittedNumberOfCallsInHalfOpenState = value;
@@ -388,23 +436,28 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets how long the breaker waits for a trial call before it counts a failure; positive, 3 seconds by default.
-         * The call continues. If it succeeds later and is not slow, the breaker closes then.
+         * Sets the time after which an unfinished trial call counts as a failure; 1 millisecond to 365 days, 3 seconds
+         * by default. The breaker does not stop the call. If the call succeeds later, the breaker still closes, unless
+         * the call was {@linkplain #slowCallDurationThreshold slow}.
          */
         public Builder trialTimeout(Duration value) {
             this.trialTimeout = requireNonNull(value, "trialTimeout");
             return this;
         }
 
-        /** Sets which exceptions count as failures; the others count as successes. By default all do. */
+        /**
+         * Sets which exceptions count as failures. If the predicate returns false, the call counts as a success. By
+         * default, every exception counts as a failure.
+         */
         public Builder recordException(Predicate<? super Throwable> value) {
             this.recordException = requireNonNull(value, "recordException");
             return this;
         }
 
         /**
-         * Sets which exceptions do not count at all; this predicate is asked first. By default there are none. Even an
-         * interrupt or a cancellation counts, because many timeouts end a call in that way.
+         * Sets which exceptions count as neither a failure nor a success. The breaker applies this predicate before
+         * {@link #recordException}. By default, it ignores no exception. Even interrupted and cancelled calls count as
+         * failures by default, because timeouts often work by interrupting or cancelling the call.
          */
         public Builder ignoreException(Predicate<? super Throwable> value) {
             this.ignoreException = requireNonNull(value, "ignoreException");
@@ -412,10 +465,13 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets which results count as failures. By default none does. A null result is a success, and the predicate
-         * never sees it. The predicate runs on the thread that ends the call. If it throws, the call fails and counts
-         * as if it had thrown that exception. A stage that {@link CircuitBreaker#call} has returned keeps its result,
-         * and counts as a failure.
+         * Sets which returned values count as failures. By default, every value counts as a success. A null result is
+         * always a success, and is not passed to the predicate. The predicate runs on the thread that completes the
+         * call.
+         *
+         * <p>If the predicate throws an exception, the breaker acts as if your call had thrown that exception. This is
+         * not possible if {@link CircuitBreaker#call} has already returned a {@code CompletionStage} to you. In that
+         * case, the stage keeps its result, and the breaker counts a failure.
          */
         public Builder recordResult(Predicate<Object> value) {
             this.recordResult = requireNonNull(value, "recordResult");
@@ -423,17 +479,17 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets the options that a map names, such as {@code failureRateThreshold=30} and
-         * {@code waitDurationInOpenState=5s}. The name may have another spelling, such as
-         * {@code failure-rate-threshold}. A duration is a number with one of the units {@code ms}, {@code s}, {@code m}
-         * and {@code h}, or has the form of {@link Duration#parse}. {@link #build()} reports unknown names and values
-         * that cannot be read.
+         * Sets options from a map of names and values, such as {@code failureRateThreshold=30} and
+         * {@code waitDurationInOpenState=5s}. You can also write a name with hyphens, as in
+         * {@code failure-rate-threshold}. Write a duration as a number with the unit {@code ms}, {@code s}, {@code m}
+         * or {@code h}, or in the format of {@link Duration#parse}. If a name is unknown or a value is malformed,
+         * {@link #build()} throws an exception.
          */
         public Builder properties(Map<String, String> values) {
             return read(ConfigEntries.ofText(PlainText.properties(values)));
         }
 
-        /** Sets the options that a loaded properties file names. See {@link #properties(Map)}. */
+        /** Sets options from a loaded properties file. See {@link #properties(Map)} for the names and values. */
         public Builder properties(Properties file) {
             return properties(file.stringPropertyNames().stream()
                     .collect(Collectors.toMap(name -> name, name -> file.getProperty(name))));
@@ -447,8 +503,8 @@ public final class CircuitBreakerOptions {
         /**
          * Returns the options.
          *
-         * @throws IllegalArgumentException if values are out of their ranges or properties could not be read, naming
-         *     all of them
+         * @throws IllegalArgumentException if a value is out of range, or a property is unknown or malformed. The
+         *     message lists all problems
          */
         public CircuitBreakerOptions build() {
             return new CircuitBreakerOptions(this);

@@ -5,10 +5,15 @@ import io.quorate.config.internal.binding.RecordCodec;
 import java.util.Map;
 
 /**
- * Decodes the entries of a configuration.
+ * Converts the keys and values of a configuration into your own type. Use {@link #ofRecord} for a record, or write a
+ * codec as a lambda:
  *
- * <p>Each watcher calls it on one thread at a time. It must not block. The messages of its exceptions are logged and
- * published, so they must not contain secrets.
+ * <pre>{@code
+ * ConfigCodec<Duration> codec = entries -> entries.getDuration("timeout", Duration.ofSeconds(5));
+ * }</pre>
+ *
+ * <p>Each watcher calls its codec on one thread at a time. A codec must not block. The messages of its exceptions are
+ * logged and sent to publishers, so they must not contain secrets.
  *
  * @param <T> an immutable type
  */
@@ -18,18 +23,22 @@ public interface ConfigCodec<T> {
     /**
      * Decodes a whole configuration.
      *
-     * @throws InvalidConfigException if anything is wrong, naming each problem with its path. Any other exception
-     *     counts as a single problem
+     * @throws InvalidConfigException if the configuration is invalid. The exception lists each problem with the path of
+     *     its key. If a codec throws any other exception, the watcher reports that as a single problem
      */
     T decode(ConfigEntries entries);
 
     /**
-     * Decodes a whole configuration, ignores the keys that this release does not know, and reports how it uses each
-     * key. A watcher calls this method. By default it calls {@link #decode(ConfigEntries)} and reports nothing: the
-     * codec then counts as knowing every key that it does not refuse, and the inspector shows none of its values.
+     * Decodes a whole configuration, and reports how your application uses each key. A watcher calls this method. An
+     * implementation should report and ignore unknown keys, because they may be meant for another release of your
+     * application.
      *
-     * @param keys receives the reports, also if the method throws afterwards
-     * @throws InvalidConfigException if anything else than an unknown key is wrong
+     * <p>The default implementation calls {@link #decode(ConfigEntries)} and reports nothing. Unless decoding fails,
+     * Quorate then assumes that the codec knows every key. Tools such as the inspector hide the values, because the
+     * codec has not marked any of them as safe to show.
+     *
+     * @param keys receives the codec's reports about the keys. The reports count even if this method then throws
+     * @throws InvalidConfigException if the configuration has any problem other than an unknown key
      */
     @Incubating
     default T decode(ConfigEntries entries, KeyReport keys) {
@@ -37,68 +46,78 @@ public interface ConfigCodec<T> {
     }
 
     /**
-     * Returns whether a value that is decoded from no entries consists of defaults, which
-     * {@link ConfigWatcher#current()} may return while the backend cannot be reached. True for the codecs of records,
-     * and otherwise false by default.
+     * Returns whether decoding an empty configuration gives your application's default values. If so,
+     * {@link ConfigWatcher#current()} may return these defaults when the backend is unreachable at startup. A codec
+     * from {@link #ofRecord} returns true. The default implementation returns false.
      */
     @Incubating
     default boolean hasDefaults() {
         return false;
     }
 
-    /** Receives how a codec uses the keys of a configuration. Valid only during the call that it was passed to. */
+    /**
+     * Collects a codec's reports about the keys of a configuration. Use this object only during the {@code decode} call
+     * that receives it.
+     */
     @Incubating
     interface KeyReport {
 
         /**
-         * Reports a key that the codec ignores.
+         * Reports a key that the codec does not know, and therefore ignores.
          *
-         * @param key a key of the entries, or a path with slashes within a document
-         * @param reason a text for people without the key and its value, such as {@code unknown key; there are min,
-         *     max}
+         * @param key a configuration key, or a slash-separated path within a document
+         * @param reason a readable explanation that contains neither the key nor its value, such as {@code unknown key;
+         *     expected min or max}
          */
         void unknown(String key, String reason);
 
-        /** Reports a key of the entries whose value tools may show. */
+        /** Reports that the value of a configuration key is not secret, so tools may show the value. */
         void plain(String key);
 
-        /** Reports a key of the entries whose value tools must not show, even if another release calls it plain. */
+        /**
+         * Reports that the value of a configuration key is secret. Tools hide the value, even if another instance
+         * reports the same key as {@link #plain}.
+         */
         void secret(String key);
 
         /**
-         * Reports that only a restart is certain to apply the new value of a key, or its removal. The answer to a check
-         * and the status then say so.
+         * Reports that the application may need a restart before a change or removal of this key takes effect. The
+         * results of {@link ConfigPublisher#check} and {@link ConfigPublisher#status()} list such keys.
          *
          * @param key a key, or a path within a document
          */
         void needsRestart(String key);
 
         /**
-         * Reports a key that the application may use, but whose value the codec cannot try. It may know no reader of
-         * the key, or a trial may have side effects. The publisher then gets a warning for the first 100.
+         * Reports that the application may use a key, but that the codec cannot validate the key's value. For example,
+         * the codec may not know which code reads the key, or validating the value may have side effects. The publisher
+         * receives a warning about the first 100 keys that you report in this way.
          *
          * @param key a key, or a path within a document
          */
         default void unchecked(String key) {}
 
         /**
-         * Reports all values that take effect. A codec calls this if it knows keys that have no effect, for example
-         * because an argument of the program overrides them. A rollout then tries a change only on the instances for
-         * which these values differ. They never leave the process.
+         * Reports all configuration values that actually take effect in this instance. Call this method if some known
+         * keys have no effect here, for example because a command-line argument overrides them. A
+         * {@linkplain ConfigPublisher#rollOut rollout} then tests an update on this instance only if the update changes
+         * the reported values. Quorate never sends the reported values to another process.
          *
-         * @param values the values by their keys, or by their paths within the key {@value ConfigEntries#DOCUMENT}
+         * @param values a map from each key to its value. If the configuration is one document, use the paths within
+         *     that document as the keys
          */
         default void inEffect(Map<String, String> values) {}
     }
 
     /**
-     * Returns a codec of records, one entry for each component.
+     * Returns a codec that fills each component of a record from the key with the same name.
      *
-     * <p>The key of a component is its name. The name of a nested component follows after a slash or a dot:
-     * {@code pool/maxSize}. Other spellings may differ in upper and lower case, {@code -} and {@code _}:
-     * {@code pool/max-size} also sets {@code pool/maxSize}. Two keys for one component are an error. The keys of a
-     * {@code Map} have only one spelling. Put one in brackets if it contains a dot or a slash:
-     * {@code hosts[https://example.org]}. Values are text:
+     * <p>For a nested record, join the names with a slash or a dot, as in {@code pool/maxSize}. The codec ignores case,
+     * hyphens and underscores in these names, so {@code pool/max-size} sets the same component. Two keys for one
+     * component are an error. The keys of a {@code Map} keep their exact spelling. If a map key contains a dot or a
+     * slash, put it in brackets: {@code hosts[https://example.org]}.
+     *
+     * <p>You write all values as strings. A component can have these types:
      *
      * <ul>
      *   <li>{@code String}, the primitives and their wrappers, {@code BigDecimal}, {@code URI}; a boolean is
@@ -109,24 +128,28 @@ public interface ConfigCodec<T> {
      *   <li>the dates, times, zones and periods of {@code java.time}, in their ISO 8601 forms;
      *   <li>{@code Optional} of any type, empty if the key is missing;
      *   <li>{@code List}: one entry with the elements separated by commas, or the elements at {@code hosts/0},
-     *       {@code hosts/1} and so on; empty if there is none;
+     *       {@code hosts/1} and so on; the list is empty if no such key exists;
      *   <li>{@code Set}: written as a {@code List}; it keeps the order and drops repeated elements;
-     *   <li>{@code Map} from {@code String}: one element for each key; empty if there is none.
+     *   <li>{@code Map} with {@code String} keys: each nested key, such as {@code limits/gold}, becomes one map entry;
+     *       the map is empty if no such key exists.
      * </ul>
      *
-     * <p>A missing component gets its {@link DefaultValue}. Without one it is {@code null} if it has an annotation
-     * {@code @Nullable} that is kept at run time, such as JSpecify's, and otherwise an error. A watcher ignores and
-     * reports a key without a component; {@link #decode(ConfigEntries)} refuses it. An exception of the record's
-     * constructor is an error at its path. All errors are reported at once.
+     * <p>If a key is missing, the component gets its {@link DefaultValue}. A component without a default is
+     * {@code null} if it has a {@code @Nullable} annotation that is retained at run time, such as JSpecify's. Otherwise
+     * the missing key is an error.
      *
-     * @throws IllegalArgumentException if the type is no record, if a component has a type that cannot be decoded, or
-     *     if the package of the record is not open to {@code io.quorate.recipes}
+     * <p>If a key matches no component, a watcher ignores and reports the key, whereas a direct call of
+     * {@link #decode(ConfigEntries)} throws an exception. If a record's constructor throws an exception, the codec
+     * reports an error with the path of that record. The codec reports all errors together.
+     *
+     * @throws IllegalArgumentException if the type is not a record, if a component has an unsupported type, or if the
+     *     record's package is not open to the module {@code io.quorate.recipes}
      */
     static <T> ConfigCodec<T> ofRecord(Class<T> type) {
         return RecordCodec.of(type);
     }
 
-    /** Returns a codec whose value is the entries themselves. */
+    /** Returns a codec that passes the entries on unchanged, so that you can read them by key. */
     static ConfigCodec<ConfigEntries> raw() {
         return entries -> entries;
     }

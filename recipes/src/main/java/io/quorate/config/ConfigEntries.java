@@ -22,12 +22,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keys of a configuration and their undecoded values. Immutable.
  *
- * <p>A key is any text of up to 1,024 characters without control characters. A configuration that is
- * {@linkplain ConfigUpdate#document one document} has the single key {@value #DOCUMENT}.
+ * <pre>{@code
+ * ConfigEntries entries = ConfigEntries.ofText(Map.of("pool/size", "16"));
+ * int poolSize = entries.getInt("pool/size", 8);
+ * }</pre>
+ *
+ * <p>A key is any string of up to 1,024 characters without control characters. If you publish a configuration as
+ * {@linkplain ConfigUpdate#document one document}, it has the single key {@value #DOCUMENT}.
  */
 public final class ConfigEntries {
 
-    /** The key of a configuration that is one document. */
+    /** The key under which {@link ConfigUpdate#document} stores a whole JSON or YAML document. */
     public static final String DOCUMENT = "document";
 
     /** No entries. */
@@ -42,12 +47,12 @@ public final class ConfigEntries {
         this.values = Collections.unmodifiableSortedMap(values);
     }
 
-    /** Copies a map. */
+    /** Returns entries that are a copy of the given map. */
     public static ConfigEntries of(Map<String, Bytes> values) {
         return values.isEmpty() ? EMPTY : new ConfigEntries(new TreeMap<>(values));
     }
 
-    /** Encodes the values of a map as UTF-8. */
+    /** Returns entries with the keys and values of the given map. The values are encoded as UTF-8. */
     public static ConfigEntries ofText(Map<String, String> values) {
         SortedMap<String, Bytes> encoded = new TreeMap<>();
         values.forEach((key, value) -> encoded.put(key, Bytes.utf8(value)));
@@ -59,7 +64,7 @@ public final class ConfigEntries {
         return values;
     }
 
-    /** Returns the keys in order. */
+    /** Returns the keys in sorted order. */
     public Set<String> keys() {
         return values.keySet();
     }
@@ -74,19 +79,27 @@ public final class ConfigEntries {
         return values.isEmpty();
     }
 
-    /** Returns the value of a key as text. The value is UTF-8, or UTF-16 with a byte order mark. */
+    /**
+     * Returns the value of a key as a string, or empty if the key is missing. The stored bytes are read as UTF-8, or as
+     * UTF-16 if they begin with a UTF-16 byte order mark.
+     */
     public Optional<String> text(String key) {
         return Optional.ofNullable(values.get(key)).map(value -> PlainText.of(value.toByteArray()));
     }
 
     /**
-     * Returns the value of a key, or the default if the key is missing, and throws if the value is malformed. A dot and
-     * a slash in the key mean the same. All other characters must match, so {@code maxSize} does not find
-     * {@code max-size}. The default may be null. To refuse a malformed value before it is published, read it in a
-     * {@linkplain ConfigWatcher.Builder#require rule} of the watcher.
+     * Returns the value of a key, or the default if the key is missing, and throws if the value is malformed. The
+     * default may be null.
      *
-     * @param type a type that a {@linkplain ConfigCodec#ofRecord record} reads from one text, such as an enum or a URI
-     * @throws InvalidConfigException if the value does not have that type. It names the key, but not the value
+     * <p>A dot and a slash in the key mean the same. All other characters must match, so {@code maxSize} does not find
+     * {@code max-size}.
+     *
+     * <p>To keep a malformed value from being published, also call this method in a condition that you pass to
+     * {@link ConfigWatcher.Builder#require}. The exception then makes the watcher refuse the update.
+     *
+     * @param type any type that {@link ConfigCodec#ofRecord} can read from a single string, such as an enum or a URI
+     * @throws InvalidConfigException if the value cannot be converted to that type. The message contains the key, but
+     *     not the value
      * @throws IllegalArgumentException if the type is not supported
      */
     public <T> T get(String key, Class<T> type, T byDefault) {
@@ -109,7 +122,10 @@ public final class ConfigEntries {
         return known.getOrDefault(KeySpelling.segments(key), key);
     }
 
-    /** Returns the text of a key, or the default if the key is missing. A document has the key {@link #DOCUMENT}. */
+    /**
+     * Returns the text of a key, or the default if the key is missing. To read a configuration that was published as
+     * one document, pass {@link #DOCUMENT} as the key.
+     */
     public String getString(String key, String byDefault) {
         return get(key, String.class, byDefault);
     }
@@ -145,7 +161,10 @@ public final class ConfigEntries {
         return get(key, Duration.class, byDefault);
     }
 
-    /** Returns the keys that only one of both has, or whose values differ. */
+    /**
+     * Returns the keys whose values differ between these entries and the given ones, including keys that only one side
+     * has.
+     */
     public Set<String> differenceTo(ConfigEntries other) {
         Set<String> different = new TreeSet<>(values.keySet());
         different.addAll(other.values.keySet());
@@ -166,7 +185,7 @@ public final class ConfigEntries {
         return values.hashCode();
     }
 
-    /** Names the keys and the sizes of the values. A value may be a secret that must not reach a log. */
+    /** Returns the keys and the sizes of their values. The values are left out, because they may be secrets. */
     @Override
     public String toString() {
         return printable(values.toString());

@@ -26,25 +26,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Publishes a configuration: changes many keys at once, which watchers see as a whole or not at all.
+ * Changes a configuration for all instances of your application. An update can change many keys, and each
+ * {@link ConfigWatcher} sees either all of these changes or none.
  *
- * <p>The running instances {@linkplain #check check} each update first, with their own codecs and validators. If one of
- * them refuses it, or if none knows one of its keys, nothing is published.
+ * <pre>{@code
+ * ConfigPublisher publisher = quorate.configPublisher("shop/limits");
+ * publisher.publish(ConfigUpdate.create().set("maxOrders", "200").because("Summer sale"));
+ * }</pre>
  *
- * <p>Each publish stores the whole configuration as a revision, with its author and comment. Revisions are numbered 1,
- * 2, 3, and never change. One revision must fit into one value of the backend, which is 512 KiB by default.
+ * <p>The running instances first {@linkplain #check check} the update with their own codecs and validators. Nothing is
+ * published if an instance refuses the update, or if the update adds or changes a key that no instance knows.
  *
- * <p>A call that has timed out, was interrupted or was cancelled sends nothing further. A commit that it has already
- * sent may still arrive, but never after another change.
+ * <p>The publisher stores the whole updated configuration as a new <i>revision</i>, with an author and a comment.
+ * Revisions are numbered from 1, and never change. A {@link ConfigUpdate#replaceAll} or {@link ConfigUpdate#document}
+ * update creates no new revision if its content is already published. The backend stores a revision as one value, so a
+ * revision is limited to 512 KiB by default.
  *
- * <p>Safe for use by many threads and processes: if two publish an update of the same revision, one of them fails. The
- * blocking methods wait at most for the operation timeout of the client. They must not be called on an event loop, and
- * throw {@link IllegalStateException} there. Futures complete on the callback executor of the client.
+ * <p>Many threads and processes may publish at the same time. If two updates {@linkplain ConfigUpdate#ifRevision
+ * require} the same current revision, only one of them can replace that revision, and the other fails.
+ *
+ * <p>The blocking methods wait at most for the client's operation timeout. If you call them from an event loop thread,
+ * they throw {@link IllegalStateException}. Futures complete on the client's callback executor.
+ *
+ * <p>After a timeout, an interrupt or a cancellation, a call sends no more requests. A write that the call has already
+ * sent may still take effect. However, the backend refuses that late write if the configuration has changed in the
+ * meantime.
  */
 public interface ConfigPublisher {
 
     /**
-     * Returns a publisher of the configuration of a name. It needs no closing.
+     * Returns a publisher for the configuration with the given name. You don't need to close a publisher.
      *
      * @throws InvalidKeyException if the name is empty
      * @throws SessionClosedException if the client is closed
@@ -58,7 +69,7 @@ public interface ConfigPublisher {
     /** Returns the name of the configuration. */
     String name();
 
-    /** Reads the published configuration, whether or not any instance accepts it. */
+    /** Reads the published configuration as {@link #read} does, without blocking. */
     CompletableFuture<Content> readAsync();
 
     /**
@@ -70,7 +81,9 @@ public interface ConfigPublisher {
     Content read() throws InterruptedException;
 
     /**
-     * Publishes an update. The future fails as {@link #publish} does. Cancelling it ends the call.
+     * Publishes an update without blocking. The future fails with the exceptions that {@link #publish} describes. If
+     * you cancel the future, the publisher sends no more requests, but a write that it has already sent may still take
+     * effect.
      *
      * @throws IllegalArgumentException if the update is empty
      * @throws InvalidKeyException if a key is empty, too long or has a control character; nothing was sent
@@ -78,32 +91,38 @@ public interface ConfigPublisher {
     CompletableFuture<Publication> publishAsync(ConfigUpdate update);
 
     /**
-     * Publishes an update, or throws if a running instance refuses it; watchers see it shortly after the return.
+     * Publishes an update, or throws if a running instance refuses it. Watchers see the update shortly after this
+     * method returns. {@link Publication#isChange()} is false if the update needed no new revision.
      *
      * @throws IllegalArgumentException if the update is empty
      * @throws InvalidKeyException if a key is empty, too long or has a control character
      * @throws TooLargeException if the whole configuration does not fit into one value of the backend
-     * @throws ConfigRefusedException if the running instances refuse it
-     * @throws CommitFailedException if the update names a revision that is not current. Read the configuration again,
-     *     and decide again
-     * @throws InvalidConfigException if a newer version of Quorate has published the configuration, or it is damaged.
-     *     Also if a canary is running, the instances of a new canary are not, or the revision of a rollback is not kept
+     * @throws ConfigRefusedException if the running instances refuse the update
+     * @throws CommitFailedException if the update {@linkplain ConfigUpdate#ifRevision requires} a revision that is not
+     *     current. Read the configuration again, and decide whether you still want the update
+     * @throws InvalidConfigException if a key to remove does not exist, or the history no longer has the revision to
+     *     roll back to. Also thrown if the stored configuration is damaged, or was written by a newer version of
+     *     Quorate. Also thrown if a <i>canary</i> (a revision for only some instances) is still active, or if you
+     *     request a canary for instances that are not running
      * @throws TimeoutExceededException if the backend did not answer in time, and nothing was or will be published
-     * @throws OutcomeUnknownException if the commit was sent but not confirmed. It may have happened, or may happen
-     *     until the next change or the end of this client's session
-     * @throws InterruptedException if the thread is interrupted while it waits; it may have been published
+     * @throws OutcomeUnknownException if the backend did not confirm the write. The update may have been published. If
+     *     not, the write can still take effect later, until the configuration changes or this client's session ends
+     * @throws InterruptedException if the thread is interrupted while it waits; the update may have been published
      */
     Publication publish(ConfigUpdate update) throws InterruptedException;
 
-    /** Lets the running instances check an update. See {@link #check}. */
+    /** Checks an update as {@link #check} does, without blocking. */
     @Incubating
     CompletableFuture<ConfigCheck> checkAsync(ConfigUpdate update);
 
     /**
-     * Lets the running instances check an update, and publishes nothing. Asks the watchers that publish their status;
-     * for a canary with names, only those. Returns when all have answered, or after the
-     * {@linkplain ConfigUpdate#checkWithin timeout of the check}. Fails for an invalid key, size or revision as
-     * {@link #publish} does.
+     * Asks the running instances whether they would accept an update, without publishing it. This method returns when
+     * all instances have answered, or when the {@linkplain ConfigUpdate#checkWithin timeout of the check} has passed.
+     * For an invalid key, size or revision, it throws the same exceptions as {@link #publish}.
+     *
+     * <p>The publisher does not ask watchers that have turned off {@link ConfigWatcher.Builder#publishStatus}. If you
+     * limit the update to certain instances with {@link ConfigUpdate#asCanaryFor}, the publisher asks only those
+     * instances.
      *
      * @throws TimeoutExceededException if the backend did not answer in time
      * @throws InterruptedException if the thread is interrupted while it waits
@@ -111,89 +130,99 @@ public interface ConfigPublisher {
     @Incubating
     ConfigCheck check(ConfigUpdate update) throws InterruptedException;
 
-    /** Begins a rollout. See {@link #rollOut}. Cancelling the future withdraws it. */
+    /** Runs {@link #rollOut} without blocking. Cancelling the future withdraws the update. */
     @Incubating
     CompletableFuture<Publication> rollOutAsync(ConfigUpdate update, Rollout plan);
 
     /**
      * Publishes an update in stages, and withdraws it if an instance becomes unhealthy.
      *
-     * <p>All instances check the update. Each stage then gives it to further instances as a canary, and watches them
-     * for the {@linkplain Rollout#bake bake time}. After the last stage it is published. An instance is unhealthy if
-     * its {@linkplain ConfigWatcher.Builder#healthCheck health check} fails, if it refuses the revision or does not
-     * apply it in time, if one of its listeners throws, or if its session ends.
+     * <p>First, all instances check the update. It then becomes a <i>canary</i>: a revision that only some instances
+     * use. Each stage gives the canary to more instances, and monitors their health for a set period, the
+     * {@linkplain Rollout#bake bake time}. After the last stage, the rollout publishes the revision to all instances.
      *
-     * <p>The stages count and choose only instances that use the change, and the first stage has one for each changed
-     * key. An instance that stops in an orderly way is replaced, and the bake time begins again. The rollout is
-     * withdrawn if no replacement is left, or if too many instances stop in one stage: more than two, or more than a
-     * quarter of a larger stage. If fewer than four instances use the change, only one may stop.
+     * <p>An instance is unhealthy if its {@linkplain ConfigWatcher.Builder#healthCheck health check} fails, one of its
+     * listeners throws, or its session ends. It is also unhealthy if it refuses the revision or does not apply it in
+     * time.
      *
-     * <p>The rollout is also withdrawn if the updated instances {@linkplain ConfigWatcher.Builder#requestCounts count}
-     * significantly more errors than the others, and than they did before. With too few requests it is published, and
-     * its {@linkplain Publication#evidence() result} says that there was no evidence.
+     * <p>Only instances that use a changed key take part in the stages. For each changed key that is in use, the first
+     * stage includes at least one instance that uses the key.
+     *
+     * <p>If an instance shuts down gracefully during a stage, the rollout chooses a replacement and restarts the bake
+     * time. The update is withdrawn if no replacement is left. It is also withdrawn if too many instances shut down in
+     * one stage, because the update may be the cause. A stage tolerates the shutdown of two instances or a quarter of
+     * its instances, whichever is more. If fewer than four instances use the changed keys, a stage tolerates only one
+     * shutdown.
+     *
+     * <p>The rollout also monitors the {@linkplain ConfigWatcher.Builder#requestCounts error rate} of the updated
+     * instances. It withdraws the update if that rate is significantly higher than both their earlier rate and the rate
+     * of the other instances. If there are too few requests for this comparison, the rollout still publishes the
+     * update, and {@link Publication#evidence()} reports insufficient evidence.
      *
      * <p>The canary lasts only as long as this call and this client's session. If this process dies, the instances
      * return to the published revision within the session timeout. The operation timeout does not limit this call.
-     * Before the first stage, it fails as {@link #publish} does.
+     * Until the first stage begins, this method can throw the same exceptions as {@link #publish}.
      *
-     * @throws IllegalArgumentException if the update is forced, or a canary
-     * @throws ConfigRefusedException also if only a restart would apply one of the changed keys, or if no instance uses
-     *     the change
+     * @throws IllegalArgumentException if the update is forced, or is already marked as a canary
+     * @throws ConfigRefusedException if an instance refuses the update, if a changed key may need a restart to take
+     *     effect, or if no instance uses any of the changed keys
      * @throws RolloutWithdrawnException if the revision has reached some instances, and was withdrawn
-     * @throws OutcomeUnknownException if the session has ended, and the outcome cannot be read; read the status
-     * @throws InterruptedException if the thread is interrupted. The rollout is withdrawn, unless its last commit was
-     *     sent
+     * @throws OutcomeUnknownException if this client's session has ended, and the client cannot find out whether the
+     *     update was published. Call {@link #status()} later to find out
+     * @throws InterruptedException if the thread is interrupted. The update is withdrawn, unless the client has already
+     *     sent the write that publishes it to all instances
      */
     @Incubating
     Publication rollOut(ConfigUpdate update, Rollout plan) throws InterruptedException;
 
-    /** Ends the canary. See {@link #withdrawCanary}. */
+    /** Runs {@link #withdrawCanary} without blocking. */
     @Incubating
     CompletableFuture<Boolean> withdrawCanaryAsync();
 
     /**
-     * Ends the canary or the rollout, so that its instances return to the published revision.
+     * Withdraws the current <i>canary</i>, a revision that only some instances use. Those instances return to the
+     * published revision. If the canary belongs to a {@linkplain #rollOut rollout}, the rollout ends too.
      *
      * @return false if no canary was running
-     * @throws OutcomeUnknownException if the backend did not answer in time; it may have been withdrawn
-     * @throws InterruptedException if the thread is interrupted while it waits; it may have been withdrawn
+     * @throws OutcomeUnknownException if the backend did not answer in time; the canary may have been withdrawn
+     * @throws InterruptedException if the thread is interrupted while it waits; the canary may have been withdrawn
      */
     @Incubating
     boolean withdrawCanary() throws InterruptedException;
 
-    /** Deletes the configuration. See {@link #delete}. */
+    /** Deletes the configuration as {@link #delete} does, without blocking. */
     CompletableFuture<Boolean> deleteAsync();
 
     /**
-     * Deletes the configuration with its history. The next publish has the number 1.
+     * Deletes the configuration and its history. The next publish creates revision 1.
      *
      * @return false if nothing was stored
-     * @throws InvalidConfigException if instances are running; nothing was deleted
-     * @throws OutcomeUnknownException if the backend did not answer in time; delete it again
-     * @throws InterruptedException if the thread is interrupted while it waits; it may have been deleted
+     * @throws InvalidConfigException if running instances still use the configuration; nothing was deleted
+     * @throws OutcomeUnknownException if the backend did not answer in time; call this method again
+     * @throws InterruptedException if the thread is interrupted while it waits; the configuration may have been deleted
      */
     boolean delete() throws InterruptedException;
 
-    /** Deletes the configuration, even while instances are running. See {@link #forceDelete}. */
+    /** Deletes the configuration as {@link #forceDelete} does, without blocking. */
     CompletableFuture<Boolean> forceDeleteAsync();
 
     /**
-     * Deletes the configuration as {@link #delete} does, even while instances are running. They keep their snapshots
-     * and report the deletion as a rejection.
+     * Deletes the configuration and its history, even if running instances still use it. Their watchers keep their
+     * snapshots, and report the deletion as a {@linkplain ConfigWatcher#rejection() rejection}.
      *
      * @return false if nothing was stored
-     * @throws OutcomeUnknownException if the backend did not answer in time; delete it again
-     * @throws InterruptedException if the thread is interrupted while it waits; it may have been deleted
+     * @throws OutcomeUnknownException if the backend did not answer in time; call this method again
+     * @throws InterruptedException if the thread is interrupted while it waits; the configuration may have been deleted
      */
     boolean forceDelete() throws InterruptedException;
 
-    /** Reads the history. See {@link #history}. */
+    /** Reads the history as {@link #history} does, without blocking. */
     @Incubating
     CompletableFuture<List<Revision>> historyAsync();
 
     /**
-     * Reads the revisions that are kept, the newest first. Besides the published ones, it lists up to 20 rollouts and
-     * canaries that were {@linkplain Revision#withdrawal withdrawn}.
+     * Reads the revisions in the configuration's history, newest first. Besides the published revisions, the list has
+     * up to 20 revisions that were tested on some instances and then {@linkplain Revision#withdrawal withdrawn}.
      *
      * @throws TimeoutExceededException if the backend did not answer in time
      * @throws InterruptedException if the thread is interrupted while it waits
@@ -201,27 +230,30 @@ public interface ConfigPublisher {
     @Incubating
     List<Revision> history() throws InterruptedException;
 
-    /** Compares two revisions. See {@link #diff}. */
+    /** Compares two revisions as {@link #diff} does, without blocking. */
     @Incubating
     CompletableFuture<Difference> diffAsync(long from, long to);
 
     /**
-     * Compares the configurations of two revisions, which are current, the canary or in the history.
+     * Compares the keys and values of two revisions. You can pass the number of the published revision, of the current
+     * {@link Canary}, or of any revision in the history.
      *
-     * @throws InvalidConfigException if the history does not keep one of them, naming those that it keeps
+     * @throws InvalidConfigException if one of the revisions is not in the history. The message lists the available
+     *     revisions
      * @throws TimeoutExceededException if the backend did not answer in time
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     @Incubating
     Difference diff(long from, long to) throws InterruptedException;
 
-    /** Reads which instance runs which revision. */
+    /** Reads the status of the instances as {@link #status} does, without blocking. */
     @Incubating
     CompletableFuture<Status> statusAsync();
 
     /**
-     * Reads which instance runs which revision, and why it refused another one. Shows the instances with a live session
-     * whose watcher publishes its status.
+     * Reads which revision each instance uses. If an instance has refused a revision, the result also gives the reason.
+     * The result lists each watcher whose client has a live session, unless the watcher has turned off
+     * {@link ConfigWatcher.Builder#publishStatus}.
      *
      * @throws TimeoutExceededException if the backend did not answer in time
      * @throws InterruptedException if the thread is interrupted while it waits
@@ -230,9 +262,10 @@ public interface ConfigPublisher {
     Status status() throws InterruptedException;
 
     /**
-     * A configuration as published, undecoded.
+     * The undecoded keys and values of a published configuration.
      *
-     * @param revision its number; 0 before the first publish, also for a plain tree of another tool
+     * @param revision the number of the revision. It is 0 before the first publish, even if another tool has written
+     *     entries directly to the backend
      * @param entries all keys and values
      */
     record Content(long revision, ConfigEntries entries) {}
@@ -240,11 +273,14 @@ public interface ConfigPublisher {
     /**
      * The result of a publish.
      *
-     * @param revision the number of the revision that is now published, or the canary
-     * @param isChange false if the update {@linkplain ConfigUpdate#replaceAll replaced} the published revision by an
-     *     equal one, so that there is no new revision
-     * @param check the answers of the instances; empty if the update was forced or no change
-     * @param evidence what a rollout has learned about errors; empty for any other publish, or if it was no change
+     * @param revision the number of the revision that is now published. If the update was a
+     *     {@linkplain ConfigUpdate#asCanaryFor canary}, this is the revision that only the chosen instances receive
+     * @param isChange false if a {@link ConfigUpdate#replaceAll} or {@link ConfigUpdate#document} update created no new
+     *     revision, because its content was already published
+     * @param check the answers of the instances that checked the update; empty if the update was forced or
+     *     {@code isChange} is false
+     * @param evidence the comparison of error rates during a {@linkplain ConfigPublisher#rollOut rollout}; empty for an
+     *     ordinary publish, or if {@code isChange} is false
      */
     record Publication(
             long revision,
@@ -252,22 +288,22 @@ public interface ConfigPublisher {
             @Incubating Optional<ConfigCheck> check,
             @Incubating Optional<Evidence> evidence) {
 
-        /** Creates a result. Later releases may add components. */
+        /** Creates a result. Later releases of Quorate may add components to this record. */
         @ForAuthors
         public Publication {}
     }
 
     /**
-     * The comparison of error rates in a rollout that was published.
+     * Describes whether a successful rollout could compare the error rates of the old and the new revision.
      *
-     * @param isSufficient whether a stage had enough requests to show a rise. If not, only the health of the instances
-     *     speaks for the revision
-     * @param summary the counts in words for people, whose wording may change
+     * @param isSufficient whether any stage had enough requests to detect a higher error rate. If false, the rollout
+     *     published the revision only because the instances stayed healthy
+     * @param summary a readable summary of the request and error counts. Its wording may change
      */
     @Incubating
     record Evidence(boolean isSufficient, String summary) {
 
-        /** Escapes foreign text in the summary. */
+        /** Escapes unprintable characters in the summary. */
         public Evidence {
             summary = printable(summary);
         }
@@ -277,10 +313,11 @@ public interface ConfigPublisher {
      * A revision in the history.
      *
      * @param revision its number, counted from 1
-     * @param author the author, as the publisher named it
-     * @param comment the reason, as the publisher gave it
-     * @param publishedAt when the first instance could run it, by the clock of the backend; for display
-     * @param withdrawal why it was withdrawn as a rollout or a canary; empty if it was published to all instances
+     * @param author the author that was passed to {@link ConfigUpdate#by}
+     * @param comment the comment that was passed to {@link ConfigUpdate#because}
+     * @param publishedAt when the revision first became available to any instance, by the backend's clock; for display
+     * @param withdrawal why the revision was withdrawn after a test on some instances; empty if it was published to all
+     *     instances
      */
     @Incubating
     record Revision(long revision, String author, String comment, Instant publishedAt, Optional<String> withdrawal) {
@@ -292,13 +329,14 @@ public interface ConfigPublisher {
     }
 
     /**
-     * A revision that only some instances run.
+     * A revision that only some instances use, so that you can test it before you publish it to all.
      *
      * @param revision its number, which {@link ConfigUpdate#promote} and {@link ConfigPublisher#diff} accept
-     * @param instances the sessions of these instances. They may have ended
-     * @param isRollout whether it is a stage of a {@linkplain ConfigPublisher#rollOut rollout}
-     * @param author the author, as the publisher named it
-     * @param comment the reason, as the publisher gave it
+     * @param instances the sessions of the instances that were chosen for the canary. Some sessions may have ended
+     *     since
+     * @param isRollout whether the canary belongs to a {@linkplain ConfigPublisher#rollOut rollout}
+     * @param author the author that was passed to {@link ConfigUpdate#by}
+     * @param comment the comment that was passed to {@link ConfigUpdate#because}
      */
     @Incubating
     record Canary(long revision, List<SessionId> instances, boolean isRollout, String author, String comment) {
@@ -315,11 +353,12 @@ public interface ConfigPublisher {
     }
 
     /**
-     * A configuration in a list of all.
+     * A summary of one configuration, for tools that list all configurations.
      *
-     * @param revision the published revision; 0 if there is none, or if its head cannot be read
-     * @param newest the highest number of any revision, which may be a canary or withdrawn
-     * @param canary the running canary
+     * @param revision the published revision; 0 if there is none, or if the backend entry that records this number is
+     *     unreadable
+     * @param newest the highest revision number so far, including canaries and withdrawn revisions
+     * @param canary the revision that is being tested on some instances, if there is one
      */
     @Incubating
     record Overview(long revision, long newest, Optional<Canary> canary) {}
@@ -342,7 +381,7 @@ public interface ConfigPublisher {
             return keys;
         }
 
-        /** Returns the keys that both have, with different values. */
+        /** Returns the keys that both configurations have, with different values. */
         public Set<String> modified() {
             Set<String> keys = from.entries().differenceTo(to.entries());
             keys.retainAll(from.entries().keys());
@@ -360,7 +399,10 @@ public interface ConfigPublisher {
             return Optional.ofNullable(to.entries().asMap().get(key));
         }
 
-        /** Returns one line that names each key with {@code +}, {@code -} or {@code *}, and without values. */
+        /**
+         * Returns one line that marks each changed key as added ({@code +}), removed ({@code -}) or modified
+         * ({@code *}). The line contains no values.
+         */
         @Override
         public String toString() {
             StringBuilder line = new StringBuilder(from.revision() + " -> " + to.revision());
@@ -376,7 +418,7 @@ public interface ConfigPublisher {
      *
      * @param revision the published revision; 0 if nothing is published
      * @param instances the instances with a live session, in the order in which they appeared
-     * @param canary the running canary
+     * @param canary the revision that is being tested on some instances, if there is one
      */
     @Incubating
     record Status(long revision, List<Instance> instances, Optional<Canary> canary) {
@@ -389,16 +431,17 @@ public interface ConfigPublisher {
         /**
          * One watcher of the configuration.
          *
-         * @param owner the owner name of its client
-         * @param session the session of its client
-         * @param revision the revision that it has accepted; -1 for none. Quorate cannot know whether the application
-         *     keeps copies of older values
-         * @param origin where it read that revision; empty for none
-         * @param refusal the newest state if the watcher refused it
-         * @param problem why it is not well with its revision, such as {@code is unhealthy: …}: a listener has thrown,
-         *     or the health check of a canary has failed
-         * @param ignoredKeys the keys of its revision that it does not know; at most 100
-         * @param restartKeys the keys of its revision that may need a restart; at most 100
+         * @param owner the owner name of the watcher's client, which identifies the instance to operators
+         * @param session the session of the watcher's client
+         * @param revision the revision that the watcher has accepted, or -1 if it has accepted none. The application
+         *     may still use older values that it has copied, which Quorate cannot detect
+         * @param origin where the watcher read that revision; empty if it has accepted none
+         * @param refusal why the watcher refused the newest revision that it has seen; empty if it did not refuse that
+         *     revision
+         * @param problem what went wrong after the watcher accepted the revision, if anything: a listener threw an
+         *     exception, or the health check failed during a canary
+         * @param ignoredKeys the keys of the accepted revision that the watcher's codec does not know; at most 100
+         * @param restartKeys the keys of the accepted revision that may take effect only after a restart; at most 100
          */
         public record Instance(
                 String owner,
@@ -410,7 +453,7 @@ public interface ConfigPublisher {
                 List<String> ignoredKeys,
                 List<String> restartKeys) {
 
-            /** Escapes foreign text in the owner name, the problem and the keys. */
+            /** Escapes unprintable characters in the owner name, the problem and the keys. */
             public Instance {
                 owner = printable(owner);
                 problem = problem.map(Printable::printable);
@@ -418,7 +461,9 @@ public interface ConfigPublisher {
                 restartKeys = restartKeys.stream().map(Printable::printable).toList();
             }
 
-            /** Returns whether the instance has accepted a revision, with no problem and no restart key. */
+            /**
+             * Returns whether the instance has accepted the given revision, reports no problem, and needs no restart.
+             */
             public boolean runs(long number) {
                 return hasAccepted(number) && restartKeys.isEmpty();
             }
@@ -432,14 +477,14 @@ public interface ConfigPublisher {
         }
 
         /**
-         * A state that an instance refused.
+         * Describes why an instance refused a revision.
          *
-         * @param revision its revision
-         * @param reason everything that is wrong with it, abbreviated if it is long
+         * @param revision the number of the refused revision
+         * @param reason a message that lists the revision's problems. A long message is shortened
          */
         public record Refusal(long revision, String reason) {
 
-            /** Escapes foreign text in the reason. */
+            /** Escapes unprintable characters in the reason. */
             public Refusal {
                 reason = printable(reason);
             }
@@ -452,7 +497,7 @@ public interface ConfigPublisher {
                     .toList();
         }
 
-        /** Returns the instances that have adopted the canary, whether they are well or not. */
+        /** Returns the instances that use the canary's revision, whether they are healthy or not. */
         public List<Instance> onCanary() {
             return instances.stream().filter(this::runsCanary).toList();
         }
@@ -461,7 +506,7 @@ public interface ConfigPublisher {
             return canary.isPresent() && canary.get().revision() == instance.revision();
         }
 
-        /** Returns the instances that refused the newest state they saw. */
+        /** Returns the instances that refused the newest revision that they have seen. */
         public List<Instance> refusing() {
             return instances.stream()
                     .filter(instance -> instance.refusal().isPresent())

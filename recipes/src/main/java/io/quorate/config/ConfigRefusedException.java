@@ -5,7 +5,10 @@ import io.quorate.Incubating;
 import io.quorate.QuorateException;
 import java.util.List;
 
-/** The running instances have refused an update, so nothing was published. The message never contains secrets. */
+/**
+ * Thrown when the running instances of your application refuse a configuration update. Nothing was published. The
+ * message never contains secrets.
+ */
 public final class ConfigRefusedException extends QuorateException {
 
     private static final long serialVersionUID = 1L;
@@ -15,7 +18,7 @@ public final class ConfigRefusedException extends QuorateException {
     /** The reasons, which survive serialization. */
     private final String[] reasons;
 
-    /** Creates an exception for the configuration of a name. */
+    /** Creates an exception for the configuration with the given name. */
     @ForAuthors
     public ConfigRefusedException(String name, ConfigCheck check) {
         super(
@@ -27,7 +30,10 @@ public final class ConfigRefusedException extends QuorateException {
         this.reasons = check.reasons().toArray(String[]::new);
     }
 
-    /** Returns why the update was refused, each reason with the instances that gave it. The wording may change. */
+    /**
+     * Returns the reasons why the update was refused. A reason that comes from instances includes their names. The
+     * wording may change.
+     */
     public List<String> reasons() {
         return List.of(reasons);
     }

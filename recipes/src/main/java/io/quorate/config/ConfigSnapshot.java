@@ -12,15 +12,17 @@ import java.util.TreeSet;
  * A configuration at one revision, decoded and validated.
  *
  * @param value the decoded value
- * @param revision its number, counted from 1; 0 if nothing is published. {@link ConfigUpdate#rollbackTo} accepts it
- * @param origin where the watcher read it
- * @param changedKeys the keys that were added, removed or modified since the snapshot before, in order and relative to
- *     the configuration. All keys in the first snapshot of a watcher or a listener; empty if a publish wrote the same
- *     values again
- * @param ignoredKeys the keys that the codec does not know, in order. They may be meant for another release
- * @param restartKeys the keys whose values the application uses only after a restart, as the codec has
- *     {@linkplain ConfigCodec.KeyReport#needsRestart reported} them
- * @param loadedAt the time at which this process read it; for display
+ * @param revision the number of the revision, counted from 1; 0 if nothing is published. To restore a published
+ *     revision later, pass its number to {@link ConfigUpdate#rollbackTo}
+ * @param origin where the watcher read the configuration
+ * @param changedKeys the sorted keys that were added, removed or modified since the previous snapshot. The keys do not
+ *     include the configuration's name. In the first snapshot that a watcher or listener receives, all keys count as
+ *     changed. The set is empty if a new revision has the same values as the previous one
+ * @param ignoredKeys the sorted keys that the codec does not know. They may be meant for another release of your
+ *     application
+ * @param restartKeys the keys whose new values may take effect only after a restart,
+ *     {@linkplain ConfigCodec.KeyReport#needsRestart according to the codec}
+ * @param loadedAt when this process read the configuration; for display
  */
 public record ConfigSnapshot<T>(
         T value,
@@ -31,7 +33,7 @@ public record ConfigSnapshot<T>(
         @Incubating Set<String> restartKeys,
         Instant loadedAt) {
 
-    /** Copies the sets. Later releases may add components. */
+    /** Copies the sets. Later releases of Quorate may add components to this record. */
     @ForAuthors
     public ConfigSnapshot {
         changedKeys = Collections.unmodifiableSet(new TreeSet<>(changedKeys));
@@ -41,18 +43,25 @@ public record ConfigSnapshot<T>(
 
     /** The source of a snapshot. */
     public enum Origin {
-        /** The backend: the published revision, or an earlier one if the watcher refuses that. */
+        /**
+         * The snapshot comes from the backend. It is the published revision, or an earlier revision if the watcher
+         * refused the published one.
+         */
         BACKEND,
         /**
-         * The file that keeps the last good snapshot, because the backend could not be reached at the start, or had no
-         * newer valid revision.
+         * The snapshot comes from the {@linkplain ConfigWatcher.Builder#lastGoodFile last good file}. At startup, the
+         * backend was unreachable or had no newer valid revision.
          */
         LAST_GOOD_FILE,
-        /** A revision for some instances only. If it is withdrawn, a snapshot with a smaller revision follows. */
+        /**
+         * The snapshot is a <i>canary</i>: a revision that only some instances try out. If the canary is withdrawn, the
+         * watcher returns to the published revision, so the next snapshot has a lower revision number.
+         */
         CANARY,
         /**
-         * The defaults of the record, with revision 0, because the backend could not be reached at the start and there
-         * is no last good file. The published values may differ. Only {@link ConfigWatcher#current()} returns them.
+         * The snapshot holds your record's default values, because the backend was unreachable at startup and there is
+         * no last good file. Its revision is 0, and the published values may differ. Only
+         * {@link ConfigWatcher#current()} returns such a snapshot.
          */
         DEFAULTS
     }

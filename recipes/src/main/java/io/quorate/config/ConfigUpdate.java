@@ -18,16 +18,28 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * A change to publish: keys to set, keys to remove, and the revision that it is based on.
+ * A change of a configuration, which you pass to {@link ConfigPublisher#publish}.
  *
- * <p>Immutable: each method returns a new update, so chain the calls. A publisher refuses an update without changes.
+ * <pre>{@code
+ * ConfigUpdate update = ConfigUpdate.create()
+ *         .set("pool/maxSize", "16")
+ *         .remove("pool/minSize")
+ *         .because("More traffic");
+ * quorate.configPublisher("shop").publish(update);
+ * }</pre>
  *
- * <p>A key is any text of 1 to 1,024 characters without control characters. The publisher checks that.
+ * <p>An update is immutable. Each method returns a new update, so chain the calls. The publisher refuses an empty
+ * update.
  *
- * <p>Keys that differ only in their separators are one key: {@code pool/maxSize}, {@code pool.maxSize} and
- * {@code pool[maxSize]}. The publisher does not know the record, so it cannot tell whether {@code max-size} is
- * {@code maxSize} or another key of a map. It refuses to remove one by the other's name, and adds one beside the other
- * only if an instance accepts that, or if the update is forced.
+ * <p>A key is any string of 1 to 1,024 characters without control characters. The publisher checks this rule when you
+ * publish. Separators make no difference: {@code pool/maxSize}, {@code pool.maxSize} and {@code pool[maxSize]} are the
+ * same key.
+ *
+ * <p>Apart from the separators, spell an existing key exactly as it was published. The publisher does not know your
+ * record, so it cannot tell whether {@code max-size} and {@code maxSize} are one setting or two keys of a map. If
+ * {@code maxSize} is published, the publisher refuses to remove it under the name {@code max-size}. It adds
+ * {@code max-size} as a second key only if a running instance accepts both keys, or if you {@linkplain #force force}
+ * the update.
  */
 public final class ConfigUpdate {
 
@@ -49,8 +61,12 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Returns an update that replaces the whole configuration, and so removes all other keys. If the published revision
-     * has exactly these keys and values, a publish {@linkplain ConfigPublisher.Publication#isChange() changes nothing}.
+     * Returns an update that replaces the whole configuration with the given entries, and so removes all other keys.
+     *
+     * <p>If exactly these keys and values are already published, publishing the update creates no new revision, and
+     * {@link ConfigPublisher.Publication#isChange()} is false. Two kinds of update create a revision even then: an
+     * update with no entries, and a {@linkplain #force forced} update while a {@linkplain #asCanaryFor canary} is
+     * running.
      */
     public static ConfigUpdate replaceAll(ConfigEntries entries) {
         return basedOn(Base.NOTHING, 0)
@@ -58,17 +74,21 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Returns an update that replaces the whole configuration by that of a revision in the history, and withdraws a
-     * canary. The instances check its values, but it may have keys that they do not know. The publish fails with an
-     * {@link InvalidConfigException} if that revision was withdrawn or is no longer kept.
+     * Returns an update that restores the keys and values of an earlier revision. The running instances check the
+     * values, but keys that they do not know are allowed. The rollback also ends a running {@linkplain #asCanaryFor
+     * canary}.
+     *
+     * <p>Publishing fails with {@link InvalidConfigException} if the history no longer has the revision, or if the
+     * revision belongs to a canary or rollout that was withdrawn.
      */
     public static ConfigUpdate rollbackTo(long revision) {
         return basedOn(Base.HISTORY, revision).because("Roll back to revision " + revision);
     }
 
     /**
-     * Returns an update that publishes the running canary to all instances, under the same number. Together with
-     * {@link #asCanaryFor} or {@link #asCanaryForPercent}, it gives the canary to other instances instead.
+     * Returns an update that publishes the current {@linkplain #asCanaryFor canary} to all instances. The canary keeps
+     * its revision number. To continue testing the canary on a different set of instances instead, call
+     * {@link #asCanaryFor} or {@link #asCanaryForPercent} on the returned update.
      *
      * @param revision the revision of the canary. If that canary has ended, the publish fails with an
      *     {@link InvalidConfigException}
@@ -86,44 +106,52 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Returns an update that replaces the whole configuration by one document, such as JSON or YAML, under the key
-     * {@value ConfigEntries#DOCUMENT}. See {@link #replaceAll}.
+     * Returns an update that replaces the whole configuration with one document, such as JSON or YAML. The document is
+     * stored under the key {@value ConfigEntries#DOCUMENT}. As with {@link #replaceAll}, publishing creates no new
+     * revision if exactly this document is already published.
      */
     public static ConfigUpdate document(String text) {
         return replaceAll(ConfigEntries.ofText(Map.of(ConfigEntries.DOCUMENT, text)));
     }
 
-    /** Returns a copy of this update with one key to set. */
+    /** Returns a copy of this update that also sets the given key. */
     public ConfigUpdate set(String key, Bytes value) {
         return with(key, Optional.of(value));
     }
 
-    /** Returns a copy of this update with one key to set, as UTF-8. */
+    /** Returns a copy of this update that also sets the given key. The value is stored as UTF-8. */
     public ConfigUpdate set(String key, String value) {
         return set(key, Bytes.utf8(requireNonNull(value, "value")));
     }
 
-    /** Returns a copy of this update with many keys to set, as UTF-8. Ignores a byte order mark before a key. */
+    /**
+     * Returns a copy of this update that also sets all keys of the given map. The values are stored as UTF-8. A byte
+     * order mark at the start of a key is ignored.
+     */
     public ConfigUpdate setAll(Map<String, String> values) {
         return with(next -> PlainText.properties(values)
                 .forEach((key, value) -> next.changes.put(key, Optional.of(Bytes.utf8(value)))));
     }
 
     /**
-     * Returns a copy of this update with one key to remove. If the configuration has no such key, the publish fails
-     * with an {@link InvalidConfigException}.
+     * Returns a copy of this update that also removes the given key. If the configuration has no such key, publishing
+     * fails with {@link InvalidConfigException}.
      */
     public ConfigUpdate remove(String key) {
         return parts.sets(key) ? removeIfPresent(key) : with(key, Optional.empty());
     }
 
-    /** Returns a copy of this update with one key to remove. It need not exist, unless it does in another spelling. */
+    /**
+     * Returns a copy of this update that also removes the given key, if the key exists. Publishing still fails if the
+     * key exists only in another spelling, such as {@code max-size} for {@code maxSize}.
+     */
     public ConfigUpdate removeIfPresent(String key) {
         return with(key, Optional.empty()).with(next -> next.mayBeMissing.add(key));
     }
 
     /**
-     * Returns a copy of this update on the condition that this revision is current; 0 if nothing is published yet.
+     * Returns a copy of this update that is published only if the given revision is still current. Use this condition
+     * to avoid overwriting another publisher's change. Pass 0 to require that nothing is published yet.
      *
      * @throws IllegalArgumentException if the revision is negative
      */
@@ -136,7 +164,7 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Returns a copy of this update with its author.
+     * Returns a copy of this update with the name of its author, which the history shows.
      *
      * @throws IllegalArgumentException if the name has more than 128 characters
      */
@@ -154,27 +182,29 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Returns a copy of this update with a key that no running instance needs to know, because it is meant for a later
-     * release.
+     * Returns a copy of this update that may contain the given key even if no running instance knows the key. Use this
+     * method to publish a setting before you deploy the release that reads it.
      *
-     * @param key a key, or a path with slashes within a document. It also stands for the keys below it
+     * @param key a key, or a slash-separated path within a document. All keys nested below it are allowed too
      */
     public ConfigUpdate forLaterRelease(String key) {
         return with(next -> next.laterKeys.add(requireNonNull(key, "key")));
     }
 
     /**
-     * Returns a copy of this update to be published without a check by the instances. It also ends a running canary.
+     * Returns a copy of this update that is published without a check by the running instances. A forced update also
+     * ends a running {@linkplain #asCanaryFor canary}.
      */
     public ConfigUpdate force() {
         return with(next -> next.isForced = true);
     }
 
     /**
-     * Returns a copy of this update with the time that the instances have to answer. By default they have half of the
-     * operation timeout. A blocking call waits for this time in addition to the operation timeout.
+     * Returns a copy of this update that limits how long the publisher waits for the running instances to check the
+     * update. The default is half of the client's operation timeout. A blocking call may wait for the given time in
+     * addition to the operation timeout.
      *
-     * @throws IllegalArgumentException unless it is between 1 millisecond and 1 hour
+     * @throws IllegalArgumentException if the timeout is not between 1 millisecond and 1 hour
      */
     public ConfigUpdate checkWithin(Duration timeout) {
         Bounds.requireBetween("the timeout of a check", timeout, Duration.ofMillis(1), MAX_CHECK_TIMEOUT);
@@ -182,21 +212,25 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Returns a copy of this update to be refused if instances are running and none of them answers in time. By default
-     * it is published then, because a process that restarts must not fail on the silence of its killed predecessor.
+     * Returns a copy of this update that is refused if instances are running but none of them checks it in time.
+     *
+     * <p>By default, the publisher publishes the update even if no instance answers. The reason is that a killed
+     * process counts as running until its session expires, but cannot answer. If an answer were required, that dead
+     * process could make a publish fail right after a restart.
      */
     public ConfigUpdate requireAnswer() {
         return with(next -> next.requiresAnswer = true);
     }
 
     /**
-     * Returns a copy of this update as a canary: only some instances check and run it, until you {@linkplain #promote
-     * promote} or {@linkplain ConfigPublisher#withdrawCanary withdraw} it. An instance leaves the canary when its
-     * session ends, such as at a restart.
+     * Returns a copy of this update as a <i>canary</i>: a revision that only the given instances check and use. The
+     * canary lasts until you {@linkplain #promote promote} it to all instances or
+     * {@linkplain ConfigPublisher#withdrawCanary withdraw} it. If the session of a chosen instance ends, for example at
+     * a restart, that instance returns to the published revision.
      *
-     * @param instances the owner names of running instances, as {@link ConfigPublisher#status()} shows them. If several
-     *     have the same name, give the session of one, such as {@code 0x1f}
-     * @throws IllegalArgumentException if there is no name
+     * @param instances the owner names of running instances, as {@link ConfigPublisher#status()} shows them. To choose
+     *     one of several instances with the same name, pass its session id instead, such as {@code 0x1f}
+     * @throws IllegalArgumentException if the collection is empty
      */
     @Incubating
     public ConfigUpdate asCanaryFor(Collection<String> instances) {
@@ -208,10 +242,11 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Returns a copy of this update as a {@linkplain #asCanaryFor canary} for a share of the instances that use the
-     * change at the time of the publish, rounded up. It is refused if none of them does.
+     * Returns a copy of this update as a {@linkplain #asCanaryFor canary} for a percentage of the instances. Only
+     * instances that use a changed key when you publish are counted, and the resulting number is rounded up. If no
+     * instance uses a changed key, the publisher refuses the update.
      *
-     * @throws IllegalArgumentException unless the share is between 1 and 100
+     * @throws IllegalArgumentException if the percentage is not between 1 and 100
      */
     @Incubating
     public ConfigUpdate asCanaryForPercent(int percent) {
@@ -222,10 +257,10 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Returns a copy of this update with the number of revisions that the history keeps from now on, for all
-     * publishers.
+     * Returns a copy of this update that also sets how many revisions the history keeps. The limit stays in effect for
+     * later updates, from any publisher.
      *
-     * @throws IllegalArgumentException unless it is between 1 and 1,000
+     * @throws IllegalArgumentException if the number is not between 1 and 1,000
      */
     public ConfigUpdate keepHistory(int revisions) {
         Bounds.requireBetween("the length of the history", revisions, 1, MAX_HISTORY);

@@ -27,55 +27,72 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Keeps a configuration up to date: holds the newest snapshot that decodes and that every validator accepts.
+ * Keeps the newest valid revision of a configuration in memory, so that you can change settings without a restart.
  *
- * <p>A snapshot never mixes two states: the watcher sees all keys of a commit or none. A configuration that does not
- * decode or that a validator refuses never becomes current. The last good snapshot stays, and the rejection lists the
- * reasons. The snapshot also stays while the backend cannot be reached. The watcher follows its client from session to
- * session, and catches up by itself.
+ * <pre>{@code
+ * public record Limits(@DefaultValue("100") int maxOrders) {}
  *
- * <p>A watcher that starts on a revision that it refuses runs the newest one that it accepts, from the history or its
- * last good file, and reports the {@linkplain #rejection() rejection}. It ignores and
- * {@linkplain ConfigSnapshot#ignoredKeys() reports} keys that its codec does not know. Its codec and validators also
- * {@linkplain ConfigPublisher#check check} candidates that may never be published, so they must have no side effects.
+ * ConfigWatcher<Limits> limits = quorate.watchConfig("shop/limits", Limits.class);
+ * int maxOrders = limits.current().value().maxOrders(); // Read it each time you need it.
+ * }</pre>
  *
- * <p>A watcher reports states, not events: it may skip intermediate values, but the latest one always arrives. It is
- * {@linkplain #isConnected() connected} while the published states arrive, whether they are valid or not.
+ * <p>A {@link ConfigPublisher} stores each change as a numbered <i>revision</i>. The watcher decodes a revision into an
+ * immutable {@link ConfigSnapshot}. A snapshot never mixes the keys of two revisions. If changes follow each other
+ * quickly, the watcher may skip some revisions, but it always receives the latest one.
  *
- * <p>The callback executor of the client decodes, validates, accesses files and calls the listeners, one task at a time
- * for each watcher. Safe for use by many threads.
+ * <p><b>An invalid configuration never becomes current.</b> If the watcher's {@link ConfigCodec} cannot decode a
+ * revision, or a {@linkplain Builder#validator validator} refuses it, the watcher keeps its last valid snapshot.
+ * {@link #rejection()} then lists the reasons. A key that the codec does not know is not an error: the watcher ignores
+ * the key, and lists it in {@link ConfigSnapshot#ignoredKeys()}.
  *
- * @param <T> the decoded value; immutable
+ * <p><b>The snapshot stays available while the backend is unreachable.</b> The watcher catches up by itself when the
+ * client reconnects, even with a new session. {@link #isConnected()} is true while the watcher receives the published
+ * revisions, whether they are valid or not.
+ *
+ * <p>Your codec and validators must have no side effects, because the watcher also uses them to
+ * {@linkplain ConfigPublisher#check check} updates that may never be published. Decoding, validation, file access and
+ * listeners run on the client's callback executor, one task at a time for each watcher. A watcher is thread-safe.
+ *
+ * <p>If the published revision is already invalid when the watcher starts, the watcher reports the rejection. It then
+ * uses the newest valid revision from the configuration's history, or from the local copy that you can enable with
+ * {@link Builder#lastGoodFile}.
+ *
+ * @param <T> the type of the decoded configuration, which must be immutable
  */
 public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
 
     /**
-     * The result of a {@linkplain Builder#healthCheck health check} until the application is ready for the first time.
-     * A rollout waits for this instance, for at most {@link Rollout#applyWithin}.
+     * The message that your {@linkplain Builder#healthCheck health check} should return until the application is ready
+     * for the first time. A rollout then waits for this instance to become ready, for at most the time set with
+     * {@link Rollout#applyWithin}.
      */
     @Incubating
     String STARTING = "the application is starting";
 
     /**
-     * The result of a {@linkplain Builder#healthCheck health check} while the application shuts down in an orderly way.
-     * A rollout then replaces this instance, as it does when the watcher or its client is closed.
+     * The message that your {@linkplain Builder#healthCheck health check} should return while the application shuts
+     * down gracefully. A rollout then tests its update on another instance instead. The rollout does the same if you
+     * close the watcher or its client.
      */
     @Incubating
     String STOPPING = "the application is stopping";
 
     /**
-     * Returns a builder of a watcher that decodes a {@linkplain ConfigCodec#ofRecord record}. See
-     * {@link #builder(String, ConfigCodec)}.
+     * Returns a builder for a watcher that decodes the configuration into a {@linkplain ConfigCodec#ofRecord record}.
+     * See {@link #builder(String, ConfigCodec)}.
      */
     static <T> Builder<T> builder(String name, Class<T> type) {
         return builder(name, ConfigCodec.ofRecord(type));
     }
 
     /**
-     * Returns a builder with the defaults: no validators, no health check, no file.
+     * Returns a builder for a watcher that decodes the configuration with the given codec. By default, the watcher has
+     * no validators and no health check, and it saves no {@linkplain Builder#lastGoodFile local copy} of the
+     * configuration.
      *
-     * @param name any string that is not empty, such as {@code shop/orders}. Until the first publish, the watcher reads
-     *     a plain tree that another tool has written at {@code /config/shop~/orders}
+     * @param name any string that is not empty, such as {@code shop/orders}. Until the first publish under that name,
+     *     the watcher reads any entries that another tool has written directly to the backend. For this example, it
+     *     looks below {@code /config/shop~/orders}, because Quorate stores each {@code /} of a name as {@code ~/}
      * @throws InvalidKeyException if the name is empty
      */
     static <T> Builder<T> builder(String name, ConfigCodec<T> codec) {
@@ -86,66 +103,79 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
      * Returns the current snapshot from memory, and throws before the first one has arrived. A snapshot never changes,
      * so call this method each time you need a value.
      *
-     * <p>If the watcher starts without the backend, as after a lazy start, and finds no last good file, this method
-     * returns the {@linkplain ConfigSnapshot.Origin#DEFAULTS defaults} of a record until the first snapshot, provided
-     * that they are complete and valid. {@link #latest()}, {@link #await(Duration)} and the listeners never see them.
+     * <p>If the backend is unreachable at startup and there is no {@linkplain Builder#lastGoodFile last good file},
+     * this method falls back to the {@linkplain ConfigSnapshot.Origin#DEFAULTS default values} of your record. It
+     * returns them until the first snapshot arrives, provided that they are complete and valid. {@link #latest()},
+     * {@link #await(Duration)} and the listeners never report these fallback values.
      *
-     * @throws BackendUnavailableException if there is neither yet, with the reason. {@link #await(Duration) Await} the
-     *     first one at the start, or use {@link #latest()}
+     * @throws BackendUnavailableException if the watcher has neither a snapshot nor usable defaults yet; the message
+     *     says why. To avoid this exception, call {@link #await(Duration)} at startup, or use {@link #latest()}
      */
     @Override
     ConfigSnapshot<T> current();
 
-    /** Returns the current snapshot, or empty before the first. */
+    /** Returns the current snapshot, or empty if the first snapshot has not arrived yet. */
     Optional<ConfigSnapshot<T>> latest();
 
     /**
-     * Registers a listener that is called at once with the current snapshot, and then for each change. Each snapshot
-     * arrives once and in order. While a listener is busy, the changes for this watcher are merged into one. If a
-     * listener throws, the client logs it, and the status says that this instance has failed to apply the revision. The
-     * next call then includes the change that has failed.
+     * Registers a listener that is called with the current snapshot, and then for each change.
      *
-     * <p>The first call reports the current snapshot, as soon as there is one. A configuration has no empty state, so
-     * {@link Watcher.Change#before()} is then the same snapshot, and all its keys count as
+     * <p>The first call comes as soon as the watcher has a snapshot. In that call, {@link Watcher.Change#before()} and
+     * {@link Watcher.Change#after()} return the same snapshot, and all its keys count as
      * {@linkplain ConfigSnapshot#changedKeys() changed}.
      *
+     * <p>The listener receives snapshots in order, and none twice. If several changes arrive while a listener is busy,
+     * the watcher merges them into one change.
+     *
+     * <p>If the listener throws an exception, the client logs it, and {@link ConfigPublisher#status()} shows that this
+     * instance has failed to apply the revision. The listener's next call then also includes the change that it failed
+     * to apply.
+     *
      * @throws SessionClosedException if the client is closed
-     * @throws IllegalStateException if only the watcher is closed
+     * @throws IllegalStateException if the watcher is closed but the client is still open
      */
     @Override
     Subscription onChange(Consumer<? super Change<ConfigSnapshot<T>>> listener);
 
     /**
-     * Registers a listener of later rejections. They arrive in order with the changes.
+     * Registers a listener that is called each time the watcher refuses a configuration. The listener does not receive
+     * earlier rejections. Rejections and changes are delivered in the order in which they happen.
      *
      * @throws SessionClosedException if the client is closed
-     * @throws IllegalStateException if only the watcher is closed
+     * @throws IllegalStateException if the watcher is closed but the client is still open
      */
     Subscription onRejection(Consumer<? super Rejection> listener);
 
-    /** Returns the reason why the newest state is not current; empty if it is, or if the watcher has seen none. */
+    /**
+     * Returns why the watcher refused the newest configuration that it has seen. The result is empty if the watcher
+     * accepted that configuration, or has not seen one yet.
+     */
     Optional<Rejection> rejection();
 
     /**
-     * Stops watching, and removes the status entry. Idempotent. It waits only for a running access to the last good
-     * file, at most for the operation timeout, and never in a callback or on an event loop. The current snapshot
-     * remains readable.
+     * Stops watching, and removes this watcher from {@link ConfigPublisher#status()}. You can still read the current
+     * snapshot afterwards. Closing again has no effect.
+     *
+     * <p>If the watcher is reading or writing its {@linkplain Builder#lastGoodFile last good file}, this method waits
+     * for that to finish, at most for the client's operation timeout. The method never blocks if you call it from a
+     * Quorate callback or an event loop thread.
      */
     @Override
     void close();
 
     /**
-     * A state of the configuration that did not become current.
+     * Describes a configuration that the watcher refused.
      *
-     * @param revision the refused revision; 0 for a file that could not be read
-     * @param origin where the watcher read it
-     * @param reasons everything that is wrong with it, at least one reason and at most 100. They never contain a
+     * @param revision the refused revision; 0 if the watcher could not read its {@linkplain Builder#lastGoodFile last
+     *     good file}
+     * @param origin where the watcher read the configuration
+     * @param reasons the problems of the configuration, at least one and at most 100. They never contain a
      *     {@link Secret}
      * @param at the time of the rejection; for display
      */
     record Rejection(long revision, ConfigSnapshot.Origin origin, List<String> reasons, Instant at) {
 
-        /** Copies the list and escapes foreign text in it. */
+        /** Copies the reasons, and escapes unprintable characters in them. */
         public Rejection {
             reasons = reasons.stream().map(Printable::printable).toList();
             if (reasons.isEmpty()) {
@@ -155,12 +185,19 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
     }
 
     /**
-     * Collects the settings of a watcher. Nothing is watched before {@link #start}. A builder may start many watchers.
-     * Not safe for use by many threads.
+     * Builds a watcher with validators or other settings.
      *
-     * <p>A setter throws {@link IllegalArgumentException} if a value is out of its range.
+     * <pre>{@code
+     * ConfigWatcher<Limits> limits = ConfigWatcher.builder("shop/limits", Limits.class)
+     *         .require(value -> value.maxOrders() > 0, "maxOrders must be positive")
+     *         .start(quorate);
+     * limits.await(Duration.ofSeconds(10));
+     * }</pre>
      *
-     * @param <T> the decoded value
+     * <p>Each call of {@link #start} starts a new watcher. A builder is not thread-safe. Its setters throw
+     * {@link IllegalArgumentException} if a value is out of range.
+     *
+     * @param <T> the type of the decoded configuration
      */
     final class Builder<T> {
         private static final Duration MAX_TIME = Duration.ofDays(365);
@@ -183,13 +220,17 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
         }
 
         /**
-         * Sets the check that tells a {@linkplain ConfigPublisher#rollOut rollout} whether this instance is well. It
-         * returns everything that is wrong, in words for people and without secrets.
+         * Sets the check that tells a {@linkplain ConfigPublisher#rollOut rollout} whether this instance is healthy.
+         * The check returns one readable message for each problem, or an empty list. The messages must not contain
+         * secrets.
          *
-         * <p>The callback executor calls it about once a second, and only while this instance runs a canary. The
-         * instance counts as unhealthy for the rest of that canary if the list is not empty, or if the check throws or
-         * takes longer than 10 seconds. A check that fails during a shutdown should return
-         * {@link ConfigWatcher#STOPPING} then.
+         * <p>The check runs only while this instance uses a <i>canary</i>, a revision that is being tested on some
+         * instances. The client's callback executor then calls the check about once a second. The check fails if it
+         * reports a problem, throws an exception or takes longer than 10 seconds. After one failure, the instance
+         * counts as unhealthy until the canary ends.
+         *
+         * <p>While your application shuts down, return {@link ConfigWatcher#STOPPING} instead of reporting problems.
+         * Otherwise the rollout attributes the problems to the new revision.
          */
         @Incubating
         public Builder<T> healthCheck(Supplier<List<String>> check) {
@@ -198,9 +239,9 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
         }
 
         /**
-         * Sets the counts from which a {@linkplain ConfigPublisher#rollOut rollout} learns the error rate of this
-         * instance. The watcher reads them once a second. It writes them to the backend only during a rollout: every 5
-         * seconds, and when a stage begins or ends.
+         * Sets the request and error counters from which a {@linkplain ConfigPublisher#rollOut rollout} computes the
+         * error rate of this instance. The watcher reads the counters once a second. It writes them to the backend only
+         * during a rollout: every 5 seconds, and when a stage begins or ends.
          */
         @Incubating
         public Builder<T> requestCounts(RequestCounts counts) {
@@ -209,9 +250,11 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
         }
 
         /**
-         * Sets the file that keeps the last good snapshot, for a start without the backend. Only its owner can read it,
-         * because it may contain secrets. Its directory must exist, and two processes must not share a file. The file
-         * names its backend and namespace, and a client of another one refuses it.
+         * Sets a file in which the watcher saves the last valid snapshot, so that your application can start while the
+         * backend is unreachable. The file's directory must exist, and two processes must not share a file.
+         *
+         * <p>Only the file's owner can read the file, because it may contain secrets. A watcher refuses a file that was
+         * written for another backend or namespace.
          */
         public Builder<T> lastGoodFile(Path value) {
             this.lastGoodFile = Optional.of(requireNonNull(value, "lastGoodFile"));
@@ -219,8 +262,9 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
         }
 
         /**
-         * Sets how long the watcher waits for the backend at the start before it uses the last good file; zero to 365
-         * days, 2 seconds by default. It uses the file at once when the backend refuses or cannot be reached.
+         * Sets how long the watcher waits for the backend at startup before it uses the {@linkplain #lastGoodFile last
+         * good file}; zero to 365 days, 2 seconds by default. If the backend refuses access or turns out to be
+         * unreachable, the watcher uses the file immediately.
          */
         public Builder<T> fallbackDelay(Duration value) {
             this.fallbackDelay = Bounds.requireBetween("fallbackDelay", value, Duration.ZERO, MAX_TIME);
@@ -228,9 +272,9 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
         }
 
         /**
-         * Sets whether {@link ConfigPublisher#status()} shows which revision this instance runs, and whether the
-         * instance checks updates before they are published; true by default. It costs two small writes for each
-         * revision.
+         * Sets whether the watcher reports to publishers; true by default. If true, the watcher checks updates before
+         * they are published, and {@link ConfigPublisher#status()} shows which revision it uses. Reporting costs two
+         * small writes to the backend for each revision.
          */
         public Builder<T> publishStatus(boolean value) {
             this.publishStatus = value;
@@ -238,9 +282,13 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
         }
 
         /**
-         * Adds a validator. It returns everything that is wrong with a value, in words for people and without secrets.
-         * A value becomes current only if every validator returns an empty list. An exception counts as a problem. It
-         * must not block. The watcher checks a refused value again after growing delays of up to 10 seconds.
+         * Adds a validator, which returns one readable message for each problem of a decoded configuration. The
+         * configuration becomes current only if every validator returns an empty list. If a validator throws an
+         * exception, that counts as a problem.
+         *
+         * <p>A validator must not block, and its messages must not contain secrets. After a refusal, the watcher keeps
+         * validating the same configuration again, in case the problem was temporary. The pause between these attempts
+         * grows to at most 10 seconds.
          */
         public Builder<T> validator(Function<? super T, List<String>> validator) {
             validators.add(requireNonNull(validator, "validator"));
@@ -248,7 +296,7 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
         }
 
         /**
-         * Adds a condition that a value must meet to become current.
+         * Adds a condition that a decoded configuration must meet. Otherwise the watcher refuses the configuration.
          *
          * @param otherwise the problem that is reported if the condition does not hold
          */
@@ -259,10 +307,11 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
         }
 
         /**
-         * Starts a watcher that has no value yet, so call {@link ConfigWatcher#await(Duration)} first. It runs until it
-         * or its client is closed. Does not wait for the first snapshot; see {@link ConfigWatcher#await(Duration)}. If
-         * the client is not connected and there is no last good file, the calling thread decodes and validates the
-         * defaults.
+         * Starts a watcher that has no value yet, so call {@link ConfigWatcher#await(Duration)} before you read from
+         * it. The watcher runs until you close it or its client.
+         *
+         * <p>If the client is not connected and there is no last good file, this method decodes and validates the
+         * default values on the calling thread.
          *
          * @throws SessionClosedException if the client is closed
          */

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A number of bytes.
+ * A size in bytes, which you can write in a configuration as {@code 64KiB} or {@code 10MB}.
  *
  * @param bytes not negative
  */
@@ -25,7 +25,7 @@ public record DataSize(long bytes) implements Comparable<DataSize> {
             "mb", 1_000_000L,
             "gb", 1_000_000_000L);
 
-    /** Checks the range. */
+    /** Creates a size, and throws {@link IllegalArgumentException} if it is negative. */
     public DataSize {
         if (bytes < 0) {
             throw new IllegalArgumentException("a size must not be negative, but is " + bytes);
@@ -33,8 +33,9 @@ public record DataSize(long bytes) implements Comparable<DataSize> {
     }
 
     /**
-     * Reads a size such as {@code 10MiB}: a whole number and one of the units B, KiB, MiB, GiB, TiB (powers of 1024) or
-     * kB, MB, GB (powers of 1000), in any case; bytes if there is none.
+     * Parses a size such as {@code 10MiB}, which is a whole number followed by a unit. The units are B, KiB, MiB, GiB
+     * and TiB (powers of 1024), and kB, MB and GB (powers of 1000). Units are case-insensitive. A number without a unit
+     * means bytes.
      *
      * @throws IllegalArgumentException if the text has another form or the size exceeds a {@code long}
      */
@@ -56,7 +57,10 @@ public record DataSize(long bytes) implements Comparable<DataSize> {
         return Long.compare(bytes, other.bytes);
     }
 
-    /** Returns the form that {@link #parse} reads, in the largest unit that divides it. */
+    /**
+     * Returns a string that {@link #parse} accepts. Its unit is the largest of B, KiB, MiB and GiB that gives a whole
+     * number.
+     */
     @Override
     public String toString() {
         if (bytes != 0 && bytes % (1L << 30) == 0) {

@@ -5,8 +5,9 @@ import io.quorate.internal.Printable;
 import java.util.List;
 
 /**
- * A configuration cannot be used: its entries do not decode or are damaged, or the history no longer keeps the
- * requested revision. The message and the problems never contain secrets.
+ * Thrown when a configuration cannot be used or changed as requested. For example, its entries cannot be decoded or are
+ * damaged, or the history no longer has the requested revision. The message and the {@link #problems()} never contain
+ * secrets.
  */
 public final class InvalidConfigException extends QuorateException {
 
@@ -32,7 +33,7 @@ public final class InvalidConfigException extends QuorateException {
         this(List.of(problem));
     }
 
-    /** Returns everything that is wrong, one problem each. */
+    /** Returns one message for each problem. */
     public List<String> problems() {
         return problems;
     }

@@ -1,8 +1,8 @@
 package io.quorate.config;
 
 /**
- * A text that must not reach a log. {@link #toString()} hides it, also within a record, and no error message repeats
- * it.
+ * A string that must not appear in logs, such as a password. {@link #toString()} hides the string, so you can log a
+ * record that contains a secret. Quorate's error messages never include the string.
  */
 public final class Secret {
 
@@ -12,12 +12,12 @@ public final class Secret {
         this.text = text;
     }
 
-    /** Wraps a text. */
+    /** Returns a secret that contains the given string. */
     public static Secret of(String text) {
         return new Secret(text);
     }
 
-    /** Returns the text itself. */
+    /** Returns the secret string in plain text. */
     public String reveal() {
         return text;
     }

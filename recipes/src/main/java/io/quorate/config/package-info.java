@@ -1,11 +1,11 @@
 /**
- * Live configuration: typed and validated snapshots that survive an outage of the backend.
+ * Live configuration: settings that you change in all instances of your application without a restart.
  *
- * <p>A {@link io.quorate.config.ConfigWatcher} holds the newest valid configuration. A
- * {@link io.quorate.config.ConfigPublisher} changes many keys at once, and keeps a history.
+ * <p>A {@link io.quorate.config.ConfigWatcher} holds the newest valid configuration, even while the backend is
+ * unreachable. A {@link io.quorate.config.ConfigPublisher} changes many keys atomically, and keeps a history.
  *
- * <p>The internal packages {@code watching} and {@code publishing} implement them, and communicate only through the
- * entries that {@code storage} defines. {@code binding} turns keys into records.
+ * <p>The internal packages {@code watching} and {@code publishing} implement the watcher and the publisher. The two
+ * communicate only through the backend entries that {@code storage} defines. {@code binding} turns keys into records.
  */
 @NullMarked
 package io.quorate.config;

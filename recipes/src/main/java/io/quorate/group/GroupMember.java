@@ -9,16 +9,16 @@ import java.time.Instant;
 /**
  * A member of a group, as a {@link GroupSnapshot} lists it.
  *
- * @param owner the owner name of its client
- * @param data what it says about itself, such as its address
- * @param session its session
- * @param joined the revision at which it joined, which identifies it: a member that comes back after its session has
- *     expired is another one
- * @param since when it joined, by the backend's wall clock; for display
+ * @param owner the owner name of the member's client, which identifies the instance to operators
+ * @param data the data that the member provides, such as its address
+ * @param session the session of the member's client
+ * @param joined a number that identifies the member: the backend's revision (its counter of writes) when the member
+ *     joined. An instance that joins again after its session has expired is a new member with a new number
+ * @param since when the member joined, by the backend's wall clock; for display
  */
 public record GroupMember(String owner, Bytes data, SessionId session, long joined, Instant since) {
 
-    /** Escapes foreign text in the owner name. */
+    /** Escapes unprintable characters in the owner name. */
     public GroupMember {
         owner = printable(owner);
     }

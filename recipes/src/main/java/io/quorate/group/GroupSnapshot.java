@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The members of a group at one revision. All clients that see a group at the same revision see the same members.
+ * The members of a group at one moment. All clients that see a group at the same revision see the same members.
  *
- * @param revision the revision at which these were the members; 0 if there are none
+ * @param revision the backend's revision (its counter of writes) at which the group had these members; 0 if the group
+ *     is empty
  * @param members the members in the order in which they joined
  */
 public record GroupSnapshot(long revision, List<GroupMember> members) {
@@ -22,14 +23,12 @@ public record GroupSnapshot(long revision, List<GroupMember> members) {
         return members.size();
     }
 
-    /** Returns the members that an earlier snapshot does not have, in the order in which they joined. */
+    /** Returns the members that have joined since an earlier snapshot, in the order in which they joined. */
     public List<GroupMember> joinedSince(GroupSnapshot earlier) {
         return without(members, earlier.members);
     }
 
-    /**
-     * Returns the members of an earlier snapshot that this one does not have, in the order in which they had joined.
-     */
+    /** Returns the members that have left since an earlier snapshot, in the order in which they had joined. */
     public List<GroupMember> leftSince(GroupSnapshot earlier) {
         return without(earlier.members, members);
     }

@@ -19,16 +19,27 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Keeps this instance listed in a group until it is closed.
+ * Lists this instance as a member of a group, so that other instances can find it. The instance stays listed until you
+ * close the membership.
  *
- * <p>The state is {@link RecipeState#ACTIVE} while the instance is listed, and {@link RecipeState#JOINING} until then.
- * The instance joins again by itself whenever its session has expired or its entry was deleted. A lost connection does
- * not change the membership. An instance that restarts is a new member, beside the old one until that one's session
- * ends. Safe for use by many threads.
+ * <pre>{@code
+ * Membership membership = quorate.joinGroup("workers", Bytes.utf8("10.0.0.7:8080"));
+ *
+ * // In any instance:
+ * Watcher<GroupSnapshot> workers = quorate.watchGroup("workers");
+ * List<GroupMember> members = workers.await(Duration.ofSeconds(5)).members();
+ * }</pre>
+ *
+ * <p>The membership's state is {@link RecipeState#JOINING} until the instance is listed, and then
+ * {@link RecipeState#ACTIVE}. A lost connection alone does not remove the member. If the client's session expires or
+ * the member's entry is deleted, the instance joins again by itself.
+ *
+ * <p>A restarted instance is a new member. The group lists both the old and the new member until the old session ends.
+ * A membership is thread-safe.
  */
 public interface Membership extends RecipeHandle {
 
-    /** The most bytes of data that a member can have. */
+    /** The maximum size of a member's data, in bytes. */
     int MAX_DATA_BYTES = 4096;
 
     /** Returns a builder for a membership in the group with the given name. */
@@ -37,7 +48,7 @@ public interface Membership extends RecipeHandle {
     }
 
     /**
-     * Watches the members of a group, without being one.
+     * Starts watching the members of a group, without joining the group.
      *
      * @throws SessionClosedException if the client is closed
      */
@@ -47,10 +58,11 @@ public interface Membership extends RecipeHandle {
     }
 
     /**
-     * Returns a new projection to the members of a group, for a recipe that is built on one.
+     * Returns a new {@link Projection} that converts a group's backend entries into a {@link GroupSnapshot}. Use it if
+     * you build your own recipe on top of a group.
      *
-     * @param group the {@linkplain io.quorate.recipe.RecipeKeys#ofQueue(RecipeHost, Key, String) key} of the group's
-     *     name below its {@linkplain Builder#root root}
+     * @param group the group's key in the backend. Compute it from the group's {@linkplain Builder#root root} and name
+     *     with {@link RecipeKeys#ofQueue(RecipeHost, Key, String)}
      */
     @ForAuthors
     static Projection<GroupSnapshot> projection(Key group) {
@@ -58,17 +70,18 @@ public interface Membership extends RecipeHandle {
     }
 
     /**
-     * Returns the {@linkplain GroupMember#joined() revision} that identifies this member; empty unless it is listed.
+     * Returns the number that identifies this member, as in {@link GroupMember#joined()}. The result is empty while the
+     * member is not listed.
      */
     OptionalLong joined();
 
     /**
-     * Replaces the data of this member, also if it is still about to join. Does not wait: watchers see the latest data
-     * soon, and may miss data that was replaced at once.
+     * Replaces this member's data, without waiting for the backend. You can call this method while the member is still
+     * joining. Watchers soon see the latest data, but may skip a value that you replace quickly.
      *
      * @throws TooLargeException if the data has more than {@value #MAX_DATA_BYTES} bytes
      * @throws SessionClosedException if the client is closed
-     * @throws IllegalStateException if only the membership is closed
+     * @throws IllegalStateException if the membership is closed but the client is still open
      */
     void update(Bytes data);
 
@@ -79,7 +92,7 @@ public interface Membership extends RecipeHandle {
     @ForAuthors
     CompletableFuture<Void> whenWritten();
 
-    /** Collects the settings of a membership. Reusable, but not safe for use by many threads. */
+    /** Builds a membership. You can reuse a builder, but it is not thread-safe. */
     final class Builder {
 
         private final String name;
@@ -91,7 +104,7 @@ public interface Membership extends RecipeHandle {
         }
 
         /**
-         * Sets what this member says about itself, such as its address; empty by default.
+         * Sets the data that other instances can read about this member, such as its address; empty by default.
          *
          * @throws TooLargeException if the data has more than {@value Membership#MAX_DATA_BYTES} bytes
          */
@@ -101,8 +114,9 @@ public interface Membership extends RecipeHandle {
         }
 
         /**
-         * Sets the key above the group, for a recipe that is built on one; {@link RecipeRoots#GROUPS} by default. Watch
-         * such a group with {@link Membership#projection}.
+         * Sets the backend key under which the group is stored; {@link RecipeRoots#GROUPS} by default. Use another root
+         * if you build your own recipe on top of a group. To watch a group under another root, use
+         * {@link Membership#projection}.
          */
         @ForAuthors
         public Builder root(Key root) {

@@ -9,18 +9,28 @@ import io.quorate.recipe.RecipeHost;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads, pauses, resumes and triggers a {@link ScheduledJob} in the whole cluster. The caller need not run the job
- * itself. Safe for use by many threads. Changes whose futures are incomplete at the same time may take effect in any
- * order.
+ * Inspects, pauses, resumes and triggers a {@link ScheduledJob} across all instances of your application. The calling
+ * instance does not need to run the job itself.
  *
- * <p>A control that was obtained by name refuses to change a job that neither this client has started nor any instance
- * has ever led. The change fails with {@link IllegalArgumentException} after up to one second. To pause a job before
- * its first start, call {@link #pause} on the {@link ScheduledJob} itself.
+ * <pre>{@code
+ * JobControl invoices = quorate.job("invoices");
+ * invoices.pause("Database migration");
+ * migrateDatabase();
+ * invoices.resume();
+ * }</pre>
+ *
+ * <p>A {@code JobControl} is thread-safe. Asynchronous calls that overlap may take effect in either order. For example,
+ * wait for the future of {@link #pauseAsync} before you call {@link #resumeAsync}.
+ *
+ * <p>A {@code JobControl} from {@code quorate.job(name)} cannot pause, resume or trigger an unknown job. Such a call
+ * fails with {@link IllegalArgumentException} after up to one second. A job is known once this client has started it,
+ * or once any instance has been elected to run it. To pause a job before its first start, call {@link #pause} on the
+ * {@link ScheduledJob} itself.
  */
 public interface JobControl {
 
     /**
-     * Returns the control of the job with the given name. Sends nothing to the backend.
+     * Returns a {@code JobControl} for the job with the given name. Sends nothing to the backend.
      *
      * @throws SessionClosedException if the client is closed
      */
@@ -34,7 +44,8 @@ public interface JobControl {
 
     /**
      * Asks the backend for the state of the job in the whole cluster: its next due time, the run in progress, and the
-     * latest runs. {@link ScheduledJob#watch} follows it. It also works once this instance of the job is closed.
+     * latest runs. This method works even after you have closed the job on this instance. To be notified when the state
+     * changes, use {@link ScheduledJob#watch}.
      *
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
@@ -50,8 +61,9 @@ public interface JobControl {
     CompletableFuture<JobSnapshot> viewAsync();
 
     /**
-     * Asks for one run as soon as possible, on the instance that leads; during a run, after its end. A second request
-     * before that run begins has no effect. A paused job runs as well.
+     * Requests one extra run as soon as possible, even if the job is paused. The task may run on any instance that has
+     * started the job. If a run is in progress, the extra run starts after it. If you call this method several times
+     * before the extra run begins, you still get only one extra run.
      *
      * @throws OutcomeUnknownException if the backend did not confirm the request in time
      * @throws InterruptedException if the thread is interrupted while it waits; the run may take place
@@ -65,11 +77,11 @@ public interface JobControl {
     CompletableFuture<Void> runNowAsync();
 
     /**
-     * Lets no instance start a run until {@link #resume()}. A run in progress continues. Due times that pass meanwhile
-     * are skipped. The pause survives the restart of all instances.
+     * Pauses the job on all instances until you call {@link #resume()}. A run in progress continues. The job skips the
+     * due times that pass during the pause. The pause stays in effect even if all instances restart.
      *
-     * @param reason why, for people; not blank, at most {@value JobSnapshot.Pause#MAX_REASON} characters without
-     *     control or invisible ones
+     * @param reason an explanation for operators. It must not be blank, contain control or invisible characters, or be
+     *     longer than {@value JobSnapshot.Pause#MAX_REASON} characters
      * @throws IllegalArgumentException if the reason breaks these rules
      * @throws OutcomeUnknownException if the backend did not confirm the pause in time
      * @throws InterruptedException if the thread is interrupted while it waits; the job may be paused
@@ -83,10 +95,10 @@ public interface JobControl {
     CompletableFuture<Void> pauseAsync(String reason);
 
     /**
-     * Ends a pause. Due times that passed during the pause are skipped. Runs that still had to be repeated or made up
-     * when the pause began come first.
+     * Resumes a paused job. The job skips the due times that passed during the pause. If the job still had to repeat or
+     * make up for earlier runs when the pause began, it starts with those runs.
      *
-     * @throws OutcomeUnknownException if the backend did not confirm it in time
+     * @throws OutcomeUnknownException if the backend did not confirm the request in time
      * @throws InterruptedException if the thread is interrupted while it waits; the pause may be over
      */
     void resume() throws InterruptedException;

@@ -4,23 +4,29 @@ import io.quorate.leader.Leadership;
 import java.time.Instant;
 
 /**
- * One run of a scheduled job: a {@link Leadership} with a due time.
+ * One run of a scheduled job, which your task receives as its argument. A run is also a {@link Leadership}, because the
+ * instance that runs the task is the job's elected leader.
  *
- * <p>While {@link #isHeld()} is true, no other instance runs this job. Write with the {@link #guard()} or the
- * {@link #token()}, so that a run that was cut off cannot interfere with a later one.
+ * <p>While {@link #isHeld()} is true, no other instance runs this job. If this instance is cut off from the backend,
+ * another instance may start a later run while your task is still running. To keep your old task from overwriting that
+ * run's data, add the {@link #guard()} to your Quorate commits, or let your database check the fencing
+ * {@link #token()}.
  */
 public interface JobRun extends Leadership {
 
     /**
-     * Returns the due time, which identifies the run. No other run of the job has it, except a repetition of this one.
-     * For a run that was asked for by {@link ScheduledJob#runNow()}, it is the time of that request, or a nanosecond
-     * later if another run has that one.
+     * Returns the time for which this run was scheduled. You can use this <i>due time</i> to identify the run. Your
+     * task sees the same due time again only if the job {@linkplain #isRepeated() tries the run again} because an
+     * attempt failed or did not finish.
+     *
+     * <p>If {@link ScheduledJob#runNow()} requested the run, the due time is the time of that request. If another run
+     * already has that due time, the job adds one nanosecond to keep the due time unique.
      */
     Instant dueAt();
 
     /**
-     * Returns whether an earlier attempt for this due time failed or did not reach its end. It may have had some of its
-     * effects. See {@link ScheduledJob.Builder#repeatLostRuns} and {@link ScheduledJob.Builder#retries}.
+     * Returns whether an earlier attempt for this due time failed or did not finish. That attempt may have done part of
+     * the work. See {@link ScheduledJob.Builder#repeatLostRuns} and {@link ScheduledJob.Builder#retries}.
      */
     boolean isRepeated();
 }

@@ -7,17 +7,25 @@ import java.time.ZoneId;
 import java.util.Optional;
 
 /**
- * The due times of a job.
+ * Defines the <i>due times</i> of a {@link ScheduledJob}, which are the times at which the job should run.
  *
- * <p>All instances of a job compute the due times by themselves, so an implementation must depend on nothing but its
- * argument. A job also asks for due times in the future, by which it recognises your own implementation after a
- * restart. A schedule with other due times is a new one, and none of its due times before {@link ScheduledJob#start()}
- * runs.
+ * <pre>{@code
+ * Schedule often = Schedule.every(Duration.ofMinutes(10));
+ * Schedule weekdays = Schedule.cron("0 9 * * MON-FRI", ZoneId.of("Europe/Berlin"));
+ * }</pre>
  *
- * <p><b>Daylight saving.</b> A local time that the clocks skip is due once, as much later as they were put forward:
- * 02:30 becomes 03:30. A local time that occurs twice is due the first time only. A cron expression that leaves the
- * hour open, such as <code>*&#47;5 * * * *</code>, is due in every hour that passes, and therefore in both of the
- * repeated ones.
+ * <p><b>Daylight saving.</b> If the clocks jump forward over a scheduled local time, the run is postponed by the length
+ * of the jump: 02:30 becomes 03:30. If a local time occurs twice, the job is due only the first time. However, a cron
+ * expression that matches every hour, such as <code>*&#47;5 * * * *</code>, is due in both occurrences of the repeated
+ * hour.
+ *
+ * <p><b>Changing a schedule.</b> If you deploy a schedule with different due times, the job treats it as a new
+ * schedule. The new schedule applies from the call of {@link ScheduledJob#start()}, so the job does not treat its
+ * earlier due times as missed runs.
+ *
+ * <p><b>Your own implementation.</b> Each instance computes the due times by itself, so the result of {@link #next}
+ * must depend only on its argument. The job also calls {@code next} with future instants, and compares the results
+ * after a restart to detect whether your schedule has changed.
  */
 @FunctionalInterface
 public interface Schedule {
@@ -25,7 +33,7 @@ public interface Schedule {
     /**
      * Returns the first due time after an instant.
      *
-     * @return later than the instant; empty if there is none
+     * @return a time strictly after the given instant, or empty if the schedule has no more due times
      * @throws IllegalArgumentException if a built-in schedule gets an instant beyond the years ±100,000,000
      */
     Optional<Instant> next(Instant after);
@@ -52,32 +60,42 @@ public interface Schedule {
     }
 
     /**
-     * Returns the schedule of a cron expression, as Unix and Spring write them.
+     * Returns a schedule for a cron expression in the format of Unix or Spring.
      *
-     * <p>It has five fields: minute, hour, day of the month, month, day of the week. Spring puts the second in front of
-     * them. Each field is {@code *}, a value, a range such as {@code MON-FRI}, steps such as <code>*&#47;15</code>, or
-     * a list of these. Days also take {@code L}, {@code L-2}, {@code 15W}, {@code LW}, {@code FRIL} and {@code FRI#2}.
-     * Sunday is 0 or 7. {@code @hourly}, {@code @daily}, {@code @weekly}, {@code @monthly} and {@code @yearly} work as
-     * well.
+     * <p>A Unix expression has five fields: minute, hour, day of the month, month, and day of the week. A Spring
+     * expression has six fields, because it begins with the seconds. Each field is {@code *}, a value, a range such as
+     * {@code MON-FRI}, steps such as <code>*&#47;15</code>, or a list of these. Sunday is 0 or 7. You can also use
+     * {@code @hourly}, {@code @daily}, {@code @weekly}, {@code @monthly} or {@code @yearly} as the whole expression.
      *
-     * <p>If both the day of the month and the day of the week are restricted, one of them has to match in an expression
-     * of five fields, as in Unix, and both in one of six fields, as in Spring.
+     * <p>The day of the month can also be {@code L} (the last day), {@code L-2} (two days before the last), {@code 15W}
+     * (the weekday nearest to the 15th) or {@code LW} (the last weekday). The day of the week can also be {@code FRIL}
+     * (the month's last Friday) or {@code FRI#2} (its second Friday).
      *
-     * @param zone whose local time the expression means
-     * @throws IllegalArgumentException if the expression is malformed or never due, naming the field
+     * <p>If you restrict both the day of the month and the day of the week, the two formats differ. With five fields, a
+     * day must match either restriction, as in Unix. With six fields, a day must match both, as in Spring.
+     *
+     * @param zone the time zone of the times in the expression
+     * @throws IllegalArgumentException if the expression is malformed or never due. The message names the field
      */
     static Schedule cron(String expression, ZoneId zone) {
         return CronSchedule.cron(expression, zone);
     }
 
     /**
-     * Returns the schedule of a cron expression, as Quartz writes them: with the second in front and perhaps a year at
-     * the end. The days of the week are numbered from 1 for Sunday to 7 for Saturday, which {@code L} alone means as
-     * well. {@code L-3W} is the weekday nearest to the third day before the last, and {@code /5} is short for <code>
-     * *&#47;5</code>. All else is as for {@link #cron}.
+     * Returns a schedule for a cron expression in the format of Quartz. The format differs from that of {@link #cron}
+     * in these ways:
      *
-     * @param zone whose local time the expression means
-     * @throws IllegalArgumentException if the expression is malformed or never due, naming the field
+     * <ul>
+     *   <li>The expression begins with the seconds, and may end with a year.
+     *   <li>The days of the week are numbered from 1 for Sunday to 7 for Saturday. In that field, {@code L} alone also
+     *       means Saturday.
+     *   <li>You can combine {@code L-3} (three days before the month's last day) with {@code W}: {@code L-3W} is the
+     *       weekday nearest to that day.
+     *   <li>{@code /5} is short for <code>*&#47;5</code>.
+     * </ul>
+     *
+     * @param zone the time zone of the times in the expression
+     * @throws IllegalArgumentException if the expression is malformed or never due. The message names the field
      */
     static Schedule quartzCron(String expression, ZoneId zone) {
         return CronSchedule.quartzCron(expression, zone);

@@ -1,9 +1,9 @@
 /**
- * Scheduled jobs: each due time has one run in the whole cluster, whatever the clocks of its instances say.
+ * Scheduled jobs, which run on only one instance at each scheduled time, even if the instances' clocks differ.
  *
- * <p>Every instance starts a {@link io.quorate.job.ScheduledJob} of the same name. The instances lead one after
- * another: the leader claims the next due time and runs the task. A {@link io.quorate.job.JobRun} is a
- * {@link io.quorate.lease.Lease} with a fencing token.
+ * <p>Every instance starts a {@link io.quorate.job.ScheduledJob} with the same name. The instances take turns as the
+ * job's leader. The leader claims the next <i>due time</i> of the schedule, and runs your task. The task receives a
+ * {@link io.quorate.job.JobRun}, which is a {@link io.quorate.lease.Lease} with a fencing token.
  *
  * <h2>Implementation</h2>
  *

@@ -18,25 +18,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Competes for the leadership of one name. A {@link LeaderLatch} and a {@link LeaderElection} have these methods in
- * common.
+ * A participant in a leader election. All candidates that use the same election name compete to be the leader. This
+ * interface has the methods that {@link LeaderLatch} and {@link LeaderElection} share.
  *
- * <p>Candidates of one name lead in the order in which they joined the queue. After a term, a candidate joins the queue
- * again at the end, under the next session if necessary. It is {@link RecipeState#ACTIVE} while it waits in the queue
- * or leads, and {@link RecipeState#JOINING} in between.
+ * <p>Candidates wait in a queue, and lead in the order in which they joined it. When its leadership ends, a candidate
+ * joins the back of the queue again, with a new session if necessary. Its state is {@link RecipeState#ACTIVE} while it
+ * waits in the queue or leads, and {@link RecipeState#JOINING} while it tries to join.
  *
- * <p><b>A candidate never stops silently.</b> It repeats an attempt that failed after growing delays, and
- * {@link #lastFailure()} shows the failure. If no repetition can help, for example because the credentials were
- * refused, it ends in the state {@link RecipeState#FAILED}.
+ * <p><b>A candidate never stops silently.</b> If it cannot join the queue, it retries with growing delays, and
+ * {@link #lastFailure()} returns the failure. If retrying cannot help, for example because the backend refused the
+ * credentials, the candidate ends in the state {@link RecipeState#FAILED}.
  *
- * <p>Safe for use by many threads.
+ * <p>A candidate is thread-safe.
  */
 public interface Candidate extends CompetingRecipe {
 
     /**
-     * Starts a watcher of the leader that has no state yet, so call {@link Watcher#await(java.time.Duration)} first.
-     * The first candidate in the queue leads, or is about to. Use the answer for display and for requests to the
-     * leader; it proves nothing.
+     * Starts watching which candidate leads. The watcher reads in the background, so call
+     * {@link Watcher#await(java.time.Duration)} before you use its state.
+     *
+     * <p>The watcher reports the first candidate in the queue. That candidate leads or is about to lead. Use the result
+     * to display the leader or to send requests to it. The result may be out of date, so don't rely on it for mutual
+     * exclusion.
      *
      * @throws SessionClosedException if the client is closed
      */
@@ -45,39 +48,44 @@ public interface Candidate extends CompetingRecipe {
         return LeaderWatcher.start(host, name, queue);
     }
 
-    /** Returns whether this candidate leads at this moment, proven as {@link Leadership#isHeld()} describes. */
+    /** Returns whether this candidate leads at this moment, with the same guarantee as {@link Leadership#isHeld()}. */
     default boolean hasLeadership() {
         return leadership().isPresent();
     }
 
-    /** Returns the term if this candidate leads at this moment. */
+    /** Returns this candidate's leadership, or empty if the candidate does not lead at this moment. */
     Optional<Leadership> leadership();
 
-    /** Returns whether this candidate is in the queue and others are ahead. */
+    /** Returns whether this candidate is waiting in the queue behind other candidates. */
     boolean isWaiting();
 
     /**
-     * Registers a listener for each term of this candidate: for the present one, if there is one, and for each later
-     * one. To learn of the end of a term, use {@link Leadership#onStop}, which runs however the term ends. It
-     * corresponds to {@code notLeader} of Curator.
+     * Registers a listener that is called each time this candidate becomes the leader. If the candidate already leads,
+     * the listener is also called for the current leadership.
      *
-     * <p>The client's callback executor runs the listeners of a candidate and of its terms, one call at a time. The
-     * state has changed before each call, and may have changed again since. The calls for a term come before those for
-     * the next one.
+     * <p>To learn when a leadership ends for any reason, use {@link Leadership#onStop}, which corresponds to Curator's
+     * {@code notLeader}.
      *
-     * @return closes to remove the listener
+     * <p>The client's callback executor runs this candidate's listeners one at a time, including those that you
+     * register on a {@link Leadership}. All calls for one leadership come before the calls for the next. A listener
+     * runs after the change that it reports, so the leadership may already have ended by then.
+     *
+     * @return a subscription that removes the listener when you close it
      */
     Subscription onElected(Consumer<? super Leadership> listener);
 
-    /** Registers a listener for each failed attempt to join the queue after which the candidate tries again. */
+    /** Registers a listener that is called each time the candidate fails to join the queue and will try again. */
     Subscription onRetry(Consumer<? super QuorateException> listener);
 
-    /** Registers a listener for a failure to join the queue that no repetition can mend. It runs at most once. */
+    /**
+     * Registers a listener that is called if the candidate fails to join the queue and gives up, because retrying
+     * cannot help. The listener runs at most once.
+     */
     Subscription onFailed(Consumer<? super QuorateException> listener);
 
     /**
-     * Returns the leader and the candidates that wait, as one listing of the queue shows them. It also works once this
-     * candidate is closed.
+     * Reads the leader and the waiting candidates from the backend. This method also works after you have closed this
+     * candidate.
      *
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      * @throws InterruptedException if the thread is interrupted while it waits for the answer

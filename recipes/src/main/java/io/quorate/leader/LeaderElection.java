@@ -21,19 +21,36 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A candidate that runs a task while it leads.
+ * Runs your task on one instance of your application at a time: the leader.
  *
- * <p>The election asks the task to stop before its lease expires, by the {@linkplain Builder#stopGrace stop grace}, so
- * that the task can finish while no other candidate leads. After a loss that could not be foreseen, it asks at once.
- * The {@link Requeue} policy decides what follows a term.
+ * <pre>{@code
+ * LeaderElection election = quorate.startElection("reports", leadership -> {
+ *     while (!leadership.shouldStop()) {
+ *         sendPendingReports();
+ *         Thread.sleep(1000);
+ *     }
+ * });
+ * }</pre>
  *
- * <p><b>No other candidate leads until the task has ended</b>, even if the term is lost, unless the session ends or an
- * operator evicts the leader. A task that ignores the request to stop for the {@linkplain Builder#closeTimeout close
- * timeout} makes the election {@link RecipeState#DEGRADED}. Once its ticket is gone too, the election abandons that
- * task and competes again.
+ * <p>Start an election with the same name on every instance. Each election object is a {@link Candidate} that waits in
+ * a queue, and starts your task when it becomes the leader. One period of leadership is called a <i>term</i>. When the
+ * task returns, the term ends and the next candidate leads. By default, the former leader then
+ * {@linkplain Builder#requeue joins the queue again}.
  *
- * <p><b>Order of calls</b>, for terms k and k+1: {@code onElected(k)}; {@code onStop} of term k, when the task has to
- * stop; {@code onLost} of term k, if it is lost; {@code onElected(k+1)}.
+ * <p>If Quorate cannot renew the leadership, the election asks your task to stop {@linkplain Builder#stopGrace shortly
+ * before} the leadership expires. So the task has time to finish while no other candidate leads. If the leadership is
+ * lost without warning, the election asks the task to stop immediately.
+ *
+ * <p><b>No other candidate leads until your task has ended,</b> even if the leadership is lost. This guarantee ends if
+ * the leader's session ends, or if an operator <i>evicts</i> the leader, which means taking the leadership away by
+ * force. The next leader may then start while your task is still running.
+ *
+ * <p>The callbacks for a term run in this order: {@code onElected}, then {@code onStop} when the task has to stop, then
+ * {@code onLost} if the leadership is lost. All of them run before {@code onElected} for the next term.
+ *
+ * <p>If your task ignores the request to stop for the whole {@linkplain Builder#closeTimeout close timeout}, the
+ * election's state becomes {@link RecipeState#DEGRADED}. If the session then ends or an operator evicts the leader, the
+ * election stops waiting for that task. By default, it joins the queue again, although the old task is still running.
  */
 public interface LeaderElection extends Candidate {
 
@@ -43,12 +60,12 @@ public interface LeaderElection extends Candidate {
     }
 
     /**
-     * Stops the task, then leaves the queue. Idempotent.
+     * Asks the task to stop, and leaves the queue when the task has ended. The future completes once the next candidate
+     * can lead, and never fails. Closing again has no effect.
      *
-     * <p>The candidate keeps its ticket until the task has ended, so that no other candidate leads while the task still
-     * works. If the task outlasts the {@linkplain Builder#closeTimeout close timeout}, {@link #close()} returns and
-     * {@link #lastFailure()} says so, but the term continues. To end it, close the client, or evict the leader. The
-     * future completes once the next candidate can lead; it never fails.
+     * <p>If the task is still running after the {@linkplain Builder#closeTimeout close timeout}, {@link #close()}
+     * returns and {@link #lastFailure()} reports the timeout. The other candidates still wait for the task to end. To
+     * let one of them lead anyway, close the client or evict the leader.
      */
     @Override
     CompletableFuture<Void> closeAsync();
@@ -63,21 +80,32 @@ public interface LeaderElection extends Candidate {
     CompletableFuture<Boolean> stopAsync();
 
     /**
-     * Whether an election continues after a term. One that does not continue closes itself, or is
-     * {@link RecipeState#FAILED} if its task has failed.
+     * Decides whether an election competes again after it has been the leader. An election that does not compete again
+     * normally closes itself. If the task has failed, the election ends in the state {@link RecipeState#FAILED}
+     * instead.
      */
     enum Requeue {
-        /** The election joins the queue again after every term; after each failure of the task with a longer pause. */
+        /**
+         * The election always joins the queue again. If the task keeps failing, the {@linkplain Builder#retryDelay
+         * pause} before joining grows.
+         */
         ALWAYS,
-        /** The election joins the queue again unless the task has failed by itself, or had to be abandoned. */
+        /**
+         * The election joins the queue again, unless the task has failed or the election gave up waiting for it to
+         * stop. A task that only obeys a request to stop, for example by throwing {@code InterruptedException}, has not
+         * failed.
+         */
         UNTIL_FAILURE,
-        /** The election leads for one term. A term that ends before its task begins does not count. */
+        /**
+         * The election runs its task only once. It joins the queue again only if the leadership ended before the task
+         * could begin.
+         */
         NEVER
     }
 
     /**
-     * Builds elections. Not safe for use by many threads. A setter throws {@link IllegalArgumentException} for a value
-     * out of its range.
+     * Builds an election with custom settings. A builder is not thread-safe. Its setters throw
+     * {@link IllegalArgumentException} if a value is out of range.
      */
     final class Builder {
 
@@ -110,8 +138,9 @@ public interface LeaderElection extends Candidate {
         }
 
         /**
-         * Sets the task of each term, which runs on a thread of its own. Returning ends the term and hands over. The
-         * thread is interrupted when {@link Leadership#shouldStop()} turns true.
+         * Sets the task that runs each time this candidate becomes the leader. The task runs on its own thread, which
+         * is interrupted when {@link Leadership#shouldStop()} becomes true. When the task returns, the leadership
+         * passes to the next candidate.
          */
         public Builder task(LeaseTask<? super Leadership> task) {
             this.task = requireNonNull(task, "task");
@@ -120,8 +149,8 @@ public interface LeaderElection extends Candidate {
         }
 
         /**
-         * Sets a task that needs no thread, in place of a {@link #task}. {@link Leadership#onStop} reports when it has
-         * to stop.
+         * Sets an asynchronous task, which needs no thread of its own. This call replaces any task that you have set
+         * with {@link #task}. Use {@link Leadership#onStop} to learn when the task has to stop.
          */
         public Builder asyncTask(AsyncLeaseTask<? super Leadership> task) {
             this.asyncTask = requireNonNull(task, "task");
@@ -129,15 +158,16 @@ public interface LeaderElection extends Candidate {
             return this;
         }
 
-        /** Sets whether the election continues after a term; {@link Requeue#ALWAYS} by default. */
+        /** Sets whether the election competes again after it has been the leader; {@link Requeue#ALWAYS} by default. */
         public Builder requeue(Requeue requeue) {
             this.requeue = requireNonNull(requeue, "requeue");
             return this;
         }
 
         /**
-         * Sets how long before its lease expires a task is asked to stop; not negative, and less than a quarter of the
-         * session timeout. The default is a tenth of the session timeout.
+         * Sets how much time the task gets to stop when Quorate cannot renew the leadership. The election asks the task
+         * to stop this long before the leadership expires. The duration must not be negative, and must be less than a
+         * quarter of the session timeout. The default is a tenth of the session timeout.
          */
         public Builder stopGrace(Duration grace) {
             this.stopGrace = notNegative(grace, "stop grace");
@@ -145,9 +175,12 @@ public interface LeaderElection extends Candidate {
         }
 
         /**
-         * Sets how long the election waits for a task that has to stop; not negative, 10 seconds by default. It then
-         * logs a warning, and {@link LeaderElection#close()} returns, but the task still keeps other candidates
-         * waiting. A closing client waits this long before it ends the term.
+         * Sets how long the election waits for the task after asking it to stop. The default is 10 seconds, and the
+         * timeout must not be negative.
+         *
+         * <p>After this time, the election logs a warning and {@link LeaderElection#close()} returns, but the other
+         * candidates still wait for the task. If you close the client, it waits this long for the task and then gives
+         * up the leadership.
          */
         public Builder closeTimeout(Duration timeout) {
             this.closeTimeout = notNegative(timeout, "close timeout");
@@ -155,9 +188,12 @@ public interface LeaderElection extends Candidate {
         }
 
         /**
-         * Sets whether closing lets a task finish; false by default. Use it for a task that ends by itself. The
-         * election then asks it to stop only after the close timeout, and waits one more second, or the timeout again
-         * if that is shorter.
+         * Sets whether a running task may finish its work when you close the election; false by default. Use this
+         * option for a task that ends by itself.
+         *
+         * <p>If true, the election asks the task to stop only after the {@linkplain #closeTimeout close timeout}. The
+         * task then gets one more second to stop. If the close timeout is less than a second, the task gets only that
+         * shorter time.
          */
         public Builder finishOnClose(boolean finishOnClose) {
             this.finishOnClose = finishOnClose;
@@ -165,8 +201,9 @@ public interface LeaderElection extends Candidate {
         }
 
         /**
-         * Sets the address at which others can reach this candidate once it leads, such as {@code 10.0.0.7:8080}; 1 to
-         * 255 printable characters. {@link io.quorate.lease.Contender#address()} shows it. By default there is none.
+         * Sets the address at which other instances can reach this candidate when it leads, such as
+         * {@code 10.0.0.7:8080}. They read the address from {@link io.quorate.lease.Contender#address()}. The address
+         * must have 1 to 255 printable characters. By default, a candidate has no address.
          */
         public Builder address(String address) {
             settings = settings.withAddress(address);
@@ -174,8 +211,9 @@ public interface LeaderElection extends Candidate {
         }
 
         /**
-         * Sets what a leadership does while its session has no connection. By default it is held until its proven
-         * deadline.
+         * Sets what happens to the leadership when the client loses its connection to the backend. The default is
+         * {@link SuspensionPolicy#UNTIL_DEADLINE}: the leader keeps leading during a short outage. It loses the
+         * leadership before the backend can expire its session and let another candidate lead.
          */
         public Builder suspensionPolicy(SuspensionPolicy policy) {
             settings = settings.withSuspensionPolicy(policy);
@@ -183,11 +221,12 @@ public interface LeaderElection extends Candidate {
         }
 
         /**
-         * Sets the pause after a task has returned or failed, or an attempt to join the queue has failed. Each further
-         * failure doubles it, and so does each further step-down in the first second of a term.
+         * Sets how long the election pauses before it joins the queue again. It pauses after the task has returned or
+         * failed, and after a failed attempt to join. The pause doubles with each further failure. It also doubles if
+         * the candidate repeatedly steps down within a second of becoming the leader.
          *
-         * @param first positive; 100 ms by default
-         * @param longest at least the first; 10 seconds by default
+         * @param first the first pause; positive, 100 ms by default
+         * @param longest the maximum pause; at least {@code first}, 10 seconds by default
          */
         public Builder retryDelay(Duration first, Duration longest) {
             settings = settings.withRetryDelay(first, longest);
@@ -216,10 +255,10 @@ public interface LeaderElection extends Candidate {
         }
 
         /**
-         * Returns an election that is not started: call {@link LeaderElection#start()}, or it never leads.
+         * Returns an election that is not started yet. Call {@link LeaderElection#start()}, or your task never runs.
          *
          * @throws IllegalStateException if no task is set
-         * @throws IllegalArgumentException if the stop grace is too long for the session timeout
+         * @throws IllegalArgumentException if {@link #stopGrace(Duration)} is a quarter of the session timeout or more
          * @throws InvalidKeyException if the name is empty
          * @throws SessionClosedException if the client is closed
          */

@@ -12,13 +12,27 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A candidate that reports whether it leads.
+ * Elects one instance of your application as the leader, and lets you ask whether this instance leads.
  *
- * <p>Starting is one round trip, a hand-over one notification. Blocking methods must not be called on an event loop and
- * throw {@link IllegalStateException} there.
+ * <pre>{@code
+ * LeaderLatch latch = quorate.leaderLatch("reports");
+ * latch.start();
  *
- * <p>If the client closes, a latch that leads keeps its term until the tasks of the other recipes have stopped. The
- * term is then lost with the session.
+ * // Later, each time there is work for the leader:
+ * if (latch.hasLeadership()) {
+ *     sendPendingReports();
+ * }
+ * }</pre>
+ *
+ * <p>A latch does not stop your work when the leadership ends. If you want Quorate to start and stop a task for you,
+ * use a {@link LeaderElection}.
+ *
+ * <p>Joining the queue of candidates takes one round trip to the backend. The next leader learns of its election
+ * through one message from the backend. The blocking methods throw {@link IllegalStateException} if you call them from
+ * the client's internal event-loop thread.
+ *
+ * <p>When you close the client, a leading latch keeps the leadership until the client's other tasks, such as scheduled
+ * jobs, have stopped. The leadership then ends together with the client's session.
  */
 public interface LeaderLatch extends Candidate {
 
@@ -30,26 +44,31 @@ public interface LeaderLatch extends Candidate {
     /**
      * Waits until this latch leads, as long as it takes.
      *
-     * @throws IllegalStateException if the latch is not started, is or gets closed, or has failed; the cause says why
+     * @throws IllegalStateException if the latch is not started, has failed, or is closed before or during the call. If
+     *     the latch has failed, the exception's cause says why
      * @throws InterruptedException if the thread is interrupted while it waits; the latch stays in the queue
      */
     Leadership await() throws InterruptedException;
 
     /**
-     * Waits until this latch leads, and throws at the timeout, as it does in each follower. To continue as a follower,
-     * use {@link #tryAwait}.
+     * Waits until this latch leads, and throws if it does not lead within the given time. Only one instance leads, so
+     * the call times out in all other instances. If that is not an error for you, use {@link #tryAwait}.
      *
-     * @throws TimeoutExceededException if the time is over; the latch stays in the queue
-     * @throws IllegalStateException if the latch is not started, is or gets closed, or has failed; the cause says why
+     * @throws TimeoutExceededException if the latch does not lead within {@code atMost}; the latch stays in the queue
+     * @throws IllegalStateException if the latch is not started, has failed, or is closed before or during the call. If
+     *     the latch has failed, the exception's cause says why
      * @throws InterruptedException if the thread is interrupted while it waits; the latch stays in the queue
      */
     Leadership await(Duration atMost) throws InterruptedException;
 
     /**
-     * Waits until this latch leads, and returns empty at the timeout. The latch stays in the queue, and may lead later.
+     * Waits until this latch leads, and returns empty if it does not lead within the given time. The latch stays in the
+     * queue, and may lead later.
      *
-     * @return empty if other candidates are ahead, or if the backend has not answered; {@link #isWaiting()} tells which
-     * @throws IllegalStateException if the latch is not started, is or gets closed, or has failed; the cause says why
+     * @return the leadership, or empty if other candidates are ahead or the backend has not answered.
+     *     {@link #isWaiting()} is true if other candidates are ahead
+     * @throws IllegalStateException if the latch is not started, has failed, or is closed before or during the call. If
+     *     the latch has failed, the exception's cause says why
      * @throws InterruptedException if the thread is interrupted while it waits; the latch stays in the queue
      */
     default Optional<Leadership> tryAwait(Duration atMost) throws InterruptedException {
@@ -61,23 +80,24 @@ public interface LeaderLatch extends Candidate {
     }
 
     /**
-     * Returns a future of the present term, or of the next. It completes on the callback executor of the client.
-     * Completing it by other means stops the waiting; the latch stays in the queue.
+     * Returns a future that completes with the current leadership, or with the next one if this latch does not lead
+     * now. The future completes on the client's callback executor. If you cancel or complete the future yourself, the
+     * latch stays in the queue.
      */
     CompletableFuture<Leadership> awaitAsync();
 
     /**
-     * Leaves the queue, and hands a leadership over at once. Idempotent.
+     * Leaves the queue, and immediately gives up the leadership if this latch leads. Closing again has no effect.
      *
-     * <p>The leadership is lost when this returns. The future completes once the next candidate can lead; it never
-     * fails.
+     * <p>When this method returns, the latch no longer leads. The future completes once the next candidate can lead,
+     * and never fails.
      */
     @Override
     CompletableFuture<Void> closeAsync();
 
     /**
-     * Builds latches. Not safe for use by many threads. A setter throws {@link IllegalArgumentException} for a value
-     * out of its range.
+     * Builds a latch with custom settings. A builder is not thread-safe. Its setters throw
+     * {@link IllegalArgumentException} if a value is out of range.
      */
     final class Builder {
 
@@ -89,8 +109,9 @@ public interface LeaderLatch extends Candidate {
         }
 
         /**
-         * Sets the address at which others can reach this candidate once it leads, such as {@code 10.0.0.7:8080}; 1 to
-         * 255 printable characters. {@link io.quorate.lease.Contender#address()} shows it. By default there is none.
+         * Sets the address at which other instances can reach this candidate when it leads, such as
+         * {@code 10.0.0.7:8080}. They read the address from {@link io.quorate.lease.Contender#address()}. The address
+         * must have 1 to 255 printable characters. By default, a candidate has no address.
          */
         public Builder address(String address) {
             settings = settings.withAddress(address);
@@ -98,8 +119,9 @@ public interface LeaderLatch extends Candidate {
         }
 
         /**
-         * Sets what a leadership does while its session has no connection. By default it is held until its proven
-         * deadline.
+         * Sets what happens to the leadership when the client loses its connection to the backend. The default is
+         * {@link SuspensionPolicy#UNTIL_DEADLINE}: the leader keeps leading during a short outage. It loses the
+         * leadership before the backend can expire its session and let another candidate lead.
          */
         public Builder suspensionPolicy(SuspensionPolicy policy) {
             settings = settings.withSuspensionPolicy(policy);
@@ -109,8 +131,8 @@ public interface LeaderLatch extends Candidate {
         /**
          * Sets the pause after a failed attempt to join the queue. Each further failure doubles it.
          *
-         * @param first positive; 100 ms by default
-         * @param longest at least the first; 10 seconds by default
+         * @param first the first pause; positive, 100 ms by default
+         * @param longest the maximum pause; at least {@code first}, 10 seconds by default
          */
         public Builder retryDelay(Duration first, Duration longest) {
             settings = settings.withRetryDelay(first, longest);

@@ -7,38 +7,48 @@ import io.quorate.lease.LeaseTask;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One term of a leader: the time from its election until it steps down or loses the leadership.
+ * Represents one <i>term</i> of a leader: the time from its election until it steps down or loses the leadership.
  *
- * <p>The promises of {@link Lease} hold here as well: while {@link #isHeld()} is true, no other candidate leads, the
- * deadline is proven, and a term that is lost never comes back.
+ * <p>A leadership is a {@link Lease}, and has the same guarantees. While {@link #isHeld()} is true, no other candidate
+ * leads. A lost leadership stays lost. If the candidate is elected again, it gets a new {@code Leadership} object.
  */
 public interface Leadership extends Lease {
 
-    /** Returns the number of the term: the fencing token, greater than that of every earlier leader of this name. */
+    /**
+     * Returns the number of this term, which is greater than the number of every earlier term of the same election. It
+     * is the same number as the {@linkplain #token() fencing token}.
+     */
     default long term() {
         return token();
     }
 
     /**
-     * Returns whether the work under this leadership should end: the term is over, or in an election about to be. In a
-     * leader-only method of Spring, it is also true once the application shuts down.
+     * Returns whether the leader should stop its work. The result is true once the leadership has ended.
+     *
+     * <p>A {@link LeaderElection} makes the result true earlier, so that your task can finish while it still leads. For
+     * example, this happens when you call {@link #stepDown()}, or {@linkplain LeaderElection.Builder#stopGrace shortly
+     * before} the leadership expires during an outage.
+     *
+     * <p>In a Spring method that runs only on the leader, the result also becomes true when the application shuts down.
      */
     boolean shouldStop();
 
     /**
-     * Registers a callback for the moment from which {@link #shouldStop()} is true. The callback executor of the client
-     * runs it once, before the callbacks of {@link #onLost}; at once if that moment has passed.
+     * Registers a callback that runs once, when {@link #shouldStop()} becomes true. If {@code shouldStop()} is already
+     * true, the callback is scheduled immediately. The callback runs on the client's callback executor, before the
+     * callbacks of {@link #onLost}.
      *
-     * @return closes to forget the callback
+     * @return a subscription that removes the callback when you close it
      */
     Subscription onStop(Runnable callback);
 
     /**
-     * Gives up this term without closing the candidate, which joins the queue again at the end. It leads again at once
-     * if no other candidate waits. Does nothing if the term is over.
+     * Gives up the leadership without closing the candidate. The candidate moves to the back of the queue, so it leads
+     * again if no other candidate is waiting. This method does nothing if the leadership has already ended.
      *
-     * <p>A latch hands over in the call, and waits for the backend as {@link io.quorate.lease.LockLease#close()} does.
-     * An election asks its task to stop, and hands over when the task has ended.
+     * <p>A {@link LeaderLatch} releases the leadership during this call, and waits for the backend's confirmation as
+     * {@link io.quorate.lease.LockLease#close()} does. A {@link LeaderElection} asks its task to stop, and releases the
+     * leadership when the task has ended.
      */
     void stepDown();
 

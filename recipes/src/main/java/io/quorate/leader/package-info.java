@@ -1,16 +1,18 @@
 /**
- * Leadership: of all candidates for a name, one leads at a time.
+ * Leader election: chooses one instance of your application at a time as the leader.
  *
- * <p>A {@link io.quorate.leader.LeaderLatch} reports whether this process leads. A
- * {@link io.quorate.leader.LeaderElection} runs a task while it leads. Both compete with each other if they have the
- * same name. Every term is a {@link io.quorate.lease.Lease} with a fencing token.
+ * <p>A {@link io.quorate.leader.LeaderLatch} reports whether this instance leads. A
+ * {@link io.quorate.leader.LeaderElection} runs your task while this instance leads. Latches and elections with the
+ * same name compete with each other. Each period of leadership is a {@link io.quorate.lease.Lease} with a fencing
+ * token, which is a number that rises with each new leader.
  *
  * <h2>Implementation</h2>
  *
- * <p>Each candidate has a ticket in a queue, and the first ticket leads. Event loops report grants and failures, any
- * thread reports a loss that it has noticed, the threads of tasks report their end, and users call methods. The
- * candidate's serial executor runs each of these events on the thread that reports it, or leaves it to the thread that
- * runs another one. So the state has one writer at a time, and user code never runs within an event.
+ * <p>Each candidate has an entry, called a <i>ticket</i>, in a queue in the backend. The candidate with the first
+ * ticket leads. A candidate receives events from many threads: event loops, the threads of tasks, and callers.
+ * Normally, the thread that reports an event also handles it. If another thread is already handling an event, that
+ * other thread handles the new event too. So only one thread at a time changes the candidate's state. Your tasks and
+ * listeners run separately from this event handling.
  */
 @NullMarked
 package io.quorate.leader;

@@ -17,56 +17,93 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock or permits that a client acquires by waiting in a fair queue or by trying once.
+ * The methods for acquiring a lock or the permits of a semaphore. In this interface, "lock" stands for both.
  *
- * <p>Each acquisition returns its own lease; this object holds nothing. After a timeout, an interrupt or a
- * cancellation, the client removes its ticket from the queue and repeats that until it succeeds or the session ends.
- * Waiters survive a lost connection. If their session ends, they join the queue again with the next one.
+ * <p>Usually, you call {@code run}. It waits for the lock, runs your task, and releases the lock:
  *
- * <p><b>Nested calls.</b> For locks, {@link #run}, {@link #tryRun} and {@link #call} are re-entrant: a nested call of
- * the same thread, client and lock shares the token of the outer call, which releases the lock. A thread that writes
- * may also read. A lease from {@link #acquire()} belongs to no thread, so a second acquisition waits for it. Semaphores
- * and {@link #callAsync} are never re-entrant.
+ * <pre>{@code
+ * Acquirable<LockLease> lock = quorate.lock("orders/42");
+ * lock.run(Duration.ofSeconds(5), lease -> shipOrder(42));
+ * }</pre>
  *
- * <p>Safe for use by many threads. Blocking methods must not be called on an event loop and throw
- * {@link IllegalStateException} there. The callbacks of leases do not run on one.
+ * <p>The {@linkplain Lease lease} represents your hold on the lock. The 5 seconds limit only how long you wait. You
+ * don't set an expiry time: Quorate renews the lock while your task runs. The other methods serve other needs:
  *
- * @param <L> the lease
+ * <ul>
+ *   <li>{@link #call} returns the result of your task.
+ *   <li>{@link #tryRun} skips your task if the lock is busy.
+ *   <li>{@link #callAsync} holds the lock until your task's future completes.
+ *   <li>{@link #acquire()} returns a lease that you close yourself.
+ * </ul>
+ *
+ * <p><b>Nested calls.</b> {@link #run}, {@link #tryRun} and {@link #call} are re-entrant: inside one of them, the same
+ * thread can take the same lock again through the same client. The nested calls share one {@linkplain Lease#token()
+ * fencing token}, and the outermost call releases the lock. A thread that holds a write lock can also take the matching
+ * read lock. Semaphores, {@code acquire}, {@code tryAcquire} and {@code callAsync} are never re-entrant.
+ *
+ * <p><b>Waiting.</b> Callers wait in a queue, and get the lock in the order in which they asked for it. A waiter keeps
+ * its place if the connection is lost. If its session ends, the waiter joins the queue again with a new session. If a
+ * waiter times out, is interrupted or is cancelled, the client removes it from the queue. The client retries that
+ * removal until it succeeds or the session ends.
+ *
+ * <p><b>Threads.</b> This object is thread-safe, and each acquisition gets its own lease. Blocking methods throw
+ * {@link IllegalStateException} if you call them from an <i>event loop</i>, the internal thread that delivers the
+ * backend's answers. This restriction does not affect the callbacks of a lease, which run on the client's callback
+ * executor.
+ *
+ * @param <L> the type of the lease
  */
 @SuppressWarnings("overloads") // Action extends LeaseTask, so a lambda is never ambiguous.
 public interface Acquirable<L extends LockLease> {
 
     /**
-     * Acquires a lease that is not re-entrant and that you must close, and waits as long as it takes.
+     * Waits for the lock as long as it takes, and returns a lease that you must close.
+     *
+     * <p>This method is not re-entrant. The lease belongs to no thread, so you can pass it to another thread. If a
+     * thread acquires an exclusive lock twice, the second call waits until the first lease is closed.
      *
      * @throws InterruptedException if the thread is interrupted while it waits
      * @throws BackendUnavailableException if no session could be opened
-     * @throws IllegalStateException if this thread holds the lock by a re-entrant call, and would wait for ever
+     * @throws IllegalStateException if this thread already holds the lock through a re-entrant method such as
+     *     {@code run}, and would wait for itself
      */
     L acquire() throws InterruptedException;
 
     /**
-     * Acquires a lease that is not re-entrant and that you must close, and throws at the timeout. A free lock is
-     * granted however short the time is. When the time is over, one read confirms that others are still ahead.
+     * Waits a limited time for the lock, and returns a lease that you must close. Like {@link #acquire()}, this method
+     * is not re-entrant.
      *
-     * <p>If the backend is down, the call fails after the given time or the operation timeout, whichever is longer. If
-     * it falls silent unnoticed during the wait, the call fails one operation timeout after the given time.
+     * <pre>{@code
+     * try (LockLease lease = lock.acquire(Duration.ofSeconds(5))) {
+     *     shipOrder(42);
+     * }
+     * }</pre>
      *
-     * @param atMost how long to wait for others, counted from the call; zero or less tries as {@link #tryAcquire()}
-     *     does
+     * <p>{@code atMost} limits only how long you queue behind other callers, so even a very short time is enough to
+     * acquire a lock that is free. If you are still waiting after {@code atMost}, the client asks the backend once to
+     * confirm that the lock is still busy.
+     *
+     * <p>During an outage, the call can take longer. If the backend is down, the call fails after {@code atMost} or the
+     * client's operation timeout, whichever is longer. If the backend fails while you wait, the client may notice that
+     * only when it asks for the confirmation. The call then fails after {@code atMost} plus the operation timeout.
+     *
+     * @param atMost how long to wait for other callers, counted from the start of this call; with zero or less, the
+     *     client tries once, as {@link #tryAcquire()} does
      * @throws InterruptedException if the thread is interrupted while it waits
-     * @throws LockBusyException if others hold it or wait for it
-     * @throws TimeoutExceededException with a {@link BackendUnavailableException} as its cause if the backend did not
-     *     answer
+     * @throws LockBusyException if other callers still hold the lock or wait for it after {@code atMost}
+     * @throws TimeoutExceededException if the backend did not answer; its cause is a
+     *     {@link BackendUnavailableException}
      * @throws BackendUnavailableException if no session could be opened
-     * @throws IllegalStateException if the time is positive, and this thread would wait for its own re-entrant call
+     * @throws IllegalStateException if {@code atMost} is positive, and this thread would wait for itself because it
+     *     holds the lock through a re-entrant method such as {@code run}
      */
     L acquire(Duration atMost) throws InterruptedException;
 
     /**
-     * Acquires a lease if one is free. Otherwise this takes one round trip, and does not join the queue.
+     * Acquires the lock only if it is free, and returns a lease that you must close. If the lock is busy, the call
+     * takes one round trip to the backend and does not join the queue. This method is not re-entrant.
      *
-     * @return the lease, or empty if others hold it or wait for it
+     * @return the lease, or empty if other callers hold the lock or wait for it
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      * @throws BackendUnavailableException if no session could be opened
@@ -76,7 +113,7 @@ public interface Acquirable<L extends LockLease> {
     /**
      * Acquires a lease as {@link #acquire(Duration)} does, but returns empty if the lock stays busy.
      *
-     * @return the lease, or empty if the backend has confirmed that others hold it or wait for it
+     * @return the lease, or empty if the backend has confirmed that other callers hold the lock or wait for it
      * @throws InterruptedException if the thread is interrupted while it waits
      * @throws TimeoutExceededException if the backend did not answer
      * @throws BackendUnavailableException if no session could be opened
@@ -90,21 +127,26 @@ public interface Acquirable<L extends LockLease> {
     }
 
     /**
-     * Runs a task on this thread under a lease, interrupts it at a loss, and throws if the wait for the lease times
-     * out. It releases the lease, whether the task returns or throws. It waits for the release as
-     * {@link LockLease#close()} does.
+     * Waits a limited time for the lock, runs your task on the calling thread, and releases the lock. The lock is
+     * released whether the task returns or throws. Like {@link LockLease#close()}, this method waits up to one second
+     * for the backend to confirm the release.
      *
-     * <p>The loss of the lease interrupts the task; this method clears that interrupt. A closing client also interrupts
-     * the task, and keeps the lease until the task has ended, at most for its operation timeout.
+     * <p>If the lease is lost, Quorate interrupts your task. When the task has ended, this method clears that interrupt
+     * and throws {@link OwnershipLostException}.
      *
-     * @param atMost how long to wait, as for {@link #acquire(Duration)}
-     * @param task gets the lease, for its token and its guard. If it downgrades the lease, it must check and close the
-     *     new one
-     * @throws E the task's own checked exception, unchanged, unless the lease was lost
+     * <p>Closing the client also interrupts your task. The client then keeps the lock until the task has ended, but no
+     * longer than the operation timeout.
+     *
+     * @param atMost how long to wait for the lock, as for {@link #acquire(Duration)}; it does not limit the task
+     * @param task the work to do, which receives the lease. If the task downgrades a write lease, the task itself must
+     *     check and close the resulting read lease
+     * @throws E if the task throws it. If the lease was also lost, you get {@link OwnershipLostException} instead
      * @throws InterruptedException if the thread is interrupted while it waits, or if the task throws it
-     * @throws LockBusyException if others still hold it or wait for it when the time is over; the task has not begun
+     * @throws LockBusyException if other callers still hold the lock or wait for it after {@code atMost}; the task has
+     *     not begun
      * @throws TimeoutExceededException if the backend did not answer; the task has not begun
-     * @throws OwnershipLostException if the lease was lost before the task ended; the task may have had its effects
+     * @throws OwnershipLostException if the lease was lost before the task ended; Quorate does not undo what the task
+     *     has done
      * @throws IllegalStateException if this thread holds the read lock and asks for the write lock
      * @throws BackendUnavailableException if no session could be opened
      */
@@ -116,35 +158,43 @@ public interface Acquirable<L extends LockLease> {
         });
     }
 
-    /** Runs a task as {@link #run(Duration, Action)} does, and waits for the lease as long as it takes. */
+    /**
+     * Waits for the lock as long as it takes, runs your task on the calling thread, and releases the lock. If the lease
+     * is lost, Quorate interrupts your task. See {@link #run(Duration, Action)} for the details and the exceptions.
+     */
     default <E extends Exception> void run(Action<? super L, E> task) throws E, InterruptedException {
         run(ChronoUnit.FOREVER.getDuration(), task);
     }
 
     /**
-     * Runs a task as {@link #run(Duration, Action)} does. A lambda in Java chooses that method. Kotlin chooses this
-     * one, because it cannot infer the type of an exception.
+     * Runs a task as {@link #run(Duration, Action)} does. This overload exists for Kotlin, which cannot infer the
+     * exception type {@code E} of that method.
      */
     default void run(Duration atMost, LeaseTask<? super L> task) throws Exception {
         requireNonNull(task, "task");
         run(atMost, lease -> task.run(lease));
     }
 
-    /** Runs a task as {@link #run(Duration, LeaseTask)} does, and waits for the lease as long as it takes. */
+    /**
+     * Runs a task as {@link #run(Action)} does. This overload exists for Kotlin, which cannot infer the exception type
+     * {@code E} of that method.
+     */
     default void run(LeaseTask<? super L> task) throws Exception {
         // Without this method, "lock.run { }" in Kotlin would not compile.
         run(ChronoUnit.FOREVER.getDuration(), task);
     }
 
     /**
-     * Runs a task on this thread as {@link #run(Duration, Action)} does, but skips it if the lock stays busy. Each
-     * exception of the task reaches the caller, even a {@link LockBusyException}.
+     * Runs your task as {@link #run(Duration, Action)} does, but skips the task if the lock is still busy after
+     * {@code atMost}. If the task itself throws an exception, even a {@link LockBusyException}, this method passes it
+     * on.
      *
      * @return true if the task ran; false if the backend has confirmed that others hold the lock or wait for it
-     * @throws E the task's own checked exception, unchanged, unless the lease was lost
+     * @throws E if the task throws it. If the lease was also lost, you get {@link OwnershipLostException} instead
      * @throws InterruptedException if the thread is interrupted while it waits, or if the task throws it
      * @throws TimeoutExceededException if the backend did not answer; the task has not begun
-     * @throws OwnershipLostException if the lease was lost before the task ended; the task may have had its effects
+     * @throws OwnershipLostException if the lease was lost before the task ended; Quorate does not undo what the task
+     *     has done
      * @throws BackendUnavailableException if no session could be opened
      */
     default <E extends Exception> boolean tryRun(Duration atMost, Action<? super L, E> task)
@@ -165,59 +215,91 @@ public interface Acquirable<L extends LockLease> {
         }
     }
 
-    /** Runs a task as {@link #tryRun(Duration, Action)} does, and does not wait for other holders. */
+    /**
+     * Runs your task only if it can get the lock without waiting for other callers, and returns whether the task ran.
+     * See {@link #tryRun(Duration, Action)} for the exceptions.
+     */
     default <E extends Exception> boolean tryRun(Action<? super L, E> task) throws E, InterruptedException {
         return tryRun(Duration.ZERO, task);
     }
 
-    /** Runs a task as {@link #tryRun(Duration, Action)} does. Java chooses that method, and Kotlin this one. */
+    /**
+     * Runs a task as {@link #tryRun(Duration, Action)} does. This overload exists for Kotlin, which cannot infer the
+     * exception type {@code E} of that method.
+     */
     default boolean tryRun(Duration atMost, LeaseTask<? super L> task) throws Exception {
         requireNonNull(task, "task");
         return tryRun(atMost, lease -> task.run(lease));
     }
 
-    /** Runs a task as {@link #tryRun(Duration, LeaseTask)} does, and does not wait for other holders. */
+    /**
+     * Runs a task as {@link #tryRun(Action)} does. This overload exists for Kotlin, which cannot infer the exception
+     * type {@code E} of that method.
+     */
     default boolean tryRun(LeaseTask<? super L> task) throws Exception {
         return tryRun(Duration.ZERO, task);
     }
 
     /**
-     * Acquires a lease, calls the task, and releases it, as {@link #run(Duration, Action)} does. Returns the result of
-     * the task. In Kotlin, write {@code call<_, Exception>}.
+     * Runs your task under the lock as {@link #run(Duration, Action)} does, and returns the task's result.
      *
-     * @throws IllegalStateException if the task returns a {@link CompletionStage}, which the lease would not cover; use
-     *     {@link #callAsync} for such a task
+     * <pre>{@code
+     * String receipt = lock.call(Duration.ofSeconds(5), lease -> chargeOrder());
+     * }</pre>
+     *
+     * <p>In Kotlin, write {@code call<_, Exception>}.
+     *
+     * @throws IllegalStateException if the task returns a {@link CompletionStage}, because its work would continue
+     *     after the lock is released; use {@link #callAsync} for such a task
      */
     <T extends @Nullable Object, E extends Exception> T call(Duration atMost, Computation<? super L, T, E> task)
             throws E, InterruptedException;
 
-    /** Calls a task as {@link #call(Duration, Computation)} does, and waits for the lease as long as it takes. */
+    /** Calls a task as {@link #call(Duration, Computation)} does, but waits for the lock as long as it takes. */
     default <T extends @Nullable Object, E extends Exception> T call(Computation<? super L, T, E> task)
             throws E, InterruptedException {
         return call(ChronoUnit.FOREVER.getDuration(), task);
     }
 
     /**
-     * Acquires a lease without blocking, begins the task, and releases the lease when the task's stage has completed.
-     * The callback executor calls the task and completes the future.
+     * Acquires the lock without blocking, starts your task, and holds the lock until the task's future completes.
      *
-     * <p>To give up, complete this very future by other means, such as {@code cancel} or {@code orTimeout}. A task that
-     * has not begun then never does. A stage with a {@code cancel} method of its own, such as that of Reactor's
-     * {@code toFuture()}, is cancelled. Cancelling a plain {@link CompletableFuture} would not stop its work, so it
-     * keeps the lease until it completes. The loss of the lease fails the result at once, and stops the task in the
-     * same way; it also cancels a future that had a dependent when the task returned it, such as Kotlin's {@code future
-     * { }}. Work behind {@code orTimeout} then continues without the lock. Any other plain future is cancelled only
-     * once the lock is gone, so its work should check the lease. A closing client stops the task too, and waits for it
-     * as for the task of {@link #run}.
+     * <pre>{@code
+     * CompletableFuture<String> receipt = lock.callAsync(Duration.ofSeconds(5), lease -> chargeOrderAsync());
+     * }</pre>
      *
-     * @param atMost how long to wait for the lease, as for {@link #acquire(Duration)}
-     * @return the outcome of the task, or a failure as {@link #run} throws it. After the task, it waits up to a second
-     *     for the backend to confirm the release
+     * <p>The client's callback executor calls your task and completes the <i>result</i>, the future that this method
+     * returns. When your task's future completes, the client releases the lock. It waits up to one second for the
+     * backend to confirm the release, and then completes the result. This method is never re-entrant.
+     *
+     * <p>To give up, complete the result yourself, for example with {@code cancel} or {@code orTimeout}. Completing a
+     * future that you derived from the result is not enough. If you give up before the task has started, the task never
+     * starts. If the lease is lost, the result fails at once with {@link OwnershipLostException}.
+     *
+     * <p>Your work may still be running when you give up or lose the lease. Quorate's reaction depends on the kind of
+     * future that your task returned:
+     *
+     * <ul>
+     *   <li><b>A future that overrides {@code cancel}</b>, such as Reactor's {@code toFuture()}, is cancelled.
+     *   <li><b>A plain {@link CompletableFuture}</b> keeps the lock until it completes, because cancelling it would not
+     *       stop its work. Quorate cancels such a future only once the backend has freed the lock, for example after
+     *       the session has expired. So let the work check the lease between its steps.
+     *   <li><b>A plain future with a callback already attached</b> is cancelled if the lease is lost, but not if you
+     *       give up. Quorate assumes that the callback stops the work, as it does with Kotlin's {@code future} builder.
+     *       However, {@code orTimeout} attaches a callback that stops nothing, so your work would continue without the
+     *       lock. Call {@code orTimeout} on the result, and not inside your task.
+     * </ul>
+     *
+     * <p>Closing the client has the same effect on your work as giving up. The client then waits for the work, but no
+     * longer than the operation timeout.
+     *
+     * @param atMost how long to wait for the lock, as for {@link #acquire(Duration)}
+     * @return a future with the outcome of the task, or with one of the exceptions of {@link #run(Duration, Action)}
      */
     <T extends @Nullable Object> CompletableFuture<T> callAsync(
             Duration atMost, Function<? super L, ? extends CompletionStage<T>> task);
 
-    /** Runs a task as {@link #callAsync(Duration, Function)} does, and waits for the lease as long as it takes. */
+    /** Runs a task as {@link #callAsync(Duration, Function)} does, but waits for the lock as long as it takes. */
     default <T extends @Nullable Object> CompletableFuture<T> callAsync(
             Function<? super L, ? extends CompletionStage<T>> task) {
         return callAsync(ChronoUnit.FOREVER.getDuration(), task);

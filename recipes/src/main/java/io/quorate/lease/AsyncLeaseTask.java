@@ -3,7 +3,7 @@ package io.quorate.lease;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Work that a recipe runs under a lease, without a thread of its own.
+ * An asynchronous task that a recipe runs while it holds a lease. The task gets no thread of its own.
  *
  * @param <L> the kind of lease, such as a leadership or a shard
  */
@@ -11,11 +11,11 @@ import java.util.concurrent.CompletionStage;
 public interface AsyncLeaseTask<L extends Lease> {
 
     /**
-     * Begins the work. The client's callback executor calls this method, which must not block. The lease reports when
-     * the task has to stop.
+     * Begins the work. The client's callback executor calls this method, which must not block. To learn when the work
+     * has to stop, register a callback on the lease, for example with {@link io.quorate.leader.Leadership#onStop}.
      *
-     * @return completes when the task does nothing under the lease any more; the recipe then releases the lease. A
-     *     stage that is cancelled after the request to stop is no failure
+     * @return a stage that completes when all work under the lease has ended; the recipe then releases the lease. If
+     *     the stage is cancelled after the task was asked to stop, that does not count as a failure
      */
     CompletionStage<?> run(L lease);
 }

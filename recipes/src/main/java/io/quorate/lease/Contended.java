@@ -7,14 +7,14 @@ import java.util.concurrent.CompletableFuture;
 /** A lock or a semaphore whose queue can be listed, and whose holders can be asked to release it. */
 public interface Contended {
 
-    /** The most characters that the reason of a revocation may have. */
+    /** The maximum length, in characters, of the reason that you pass to {@link #requestRevocation}. */
     int MAX_REASON = 1000;
 
-    /** Returns the name. */
+    /** Returns the name of the lock or semaphore. */
     String name();
 
     /**
-     * Returns the holders and waiters, as one listing of the queue shows them.
+     * Reads the current holders and waiters from the backend.
      *
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client

@@ -13,14 +13,15 @@ import java.util.Optional;
 /**
  * A client that holds a lock, a semaphore or a leadership, or waits for it.
  *
- * @param owner the owner name of its session
- * @param session its session
- * @param token its fencing token, which increases in the order of the queue; for a leader the term
- * @param since when it joined the queue, by the backend's wall clock; for display
- * @param mode which other contenders it excludes
- * @param permits how many permits of a semaphore it holds or waits for; 1 for everything else
+ * @param owner the client's {@linkplain io.quorate.Quorate.Builder#ownerName owner name}
+ * @param session the client's session
+ * @param token the fencing token, which increases in the order of the queue; a leader's token is also called its
+ *     <i>term</i>
+ * @param since when the client joined the queue, by the backend's wall clock; use it only for display
+ * @param mode whether the client holds the lock alone or shares it
+ * @param permits how many permits of a semaphore the client holds or waits for; 1 for other recipes
  * @param address the address that a candidate for leadership has announced, if any
- * @param ticket the key of its ticket in the backend
+ * @param ticket the key of the client's <i>ticket</i>, the entry in the backend that marks its place in the queue
  */
 public record Contender(
         String owner,
@@ -32,13 +33,13 @@ public record Contender(
         Optional<String> address,
         Key ticket) {
 
-    /** Escapes foreign text in the owner name and the address. */
+    /** Escapes unprintable characters in the owner name and the address, so that you can log them safely. */
     public Contender {
         owner = printable(owner);
         address = address.map(text -> printable(text));
     }
 
-    /** Reads a ticket that excludes all others, such as that of a lock or a leadership. */
+    /** Creates a contender from its entry in the queue of an exclusive lock or a leader election. */
     public static Contender of(Entry ticket) {
         return of(ticket, Mode.EXCLUSIVE, 1);
     }
@@ -58,16 +59,23 @@ public record Contender(
                 ticket.key());
     }
 
-    /** Returns the {@linkplain WaitQueue#withLabel label} of the ticket, or the empty text if its key has none. */
+    /**
+     * Returns the {@linkplain WaitQueue#withLabel label} with which the recipe marked this contender's entry in the
+     * queue, or an empty string if the entry has no label. For example, a read-write lock uses labels to tell readers
+     * from writers.
+     */
     public String label() {
         return TicketName.parse(ticket.name()).map(TicketName::label).orElse("");
     }
 
-    /** Which other contenders a holder excludes. */
+    /** Whether a holder has the lock alone or shares it. */
     public enum Mode {
-        /** All others. */
+        /** The holder excludes all other contenders. */
         EXCLUSIVE,
-        /** Only exclusive ones. Several that share can hold at the same time. */
+        /**
+         * The holder can have the lock together with other {@code SHARED} holders, but not with an {@code EXCLUSIVE}
+         * one.
+         */
         SHARED
     }
 

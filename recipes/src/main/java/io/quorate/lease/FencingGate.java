@@ -5,15 +5,19 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Protects a resource in this process from stale holders: accepts a fencing token ({@link Lease#token()}) only if it is
- * at least the highest one seen.
+ * Protects a resource in this process against late writes from a holder that has lost its lock. The gate remembers the
+ * highest {@linkplain Lease#token() fencing token} that it has seen, and refuses smaller tokens.
  *
- * <p><b>It does not protect a database or a file that other processes write to</b>, because each process would have a
- * gate of its own. The check belongs where the resource is: a database keeps the highest token in a column and puts the
- * comparison into the update's condition, a file store into a conditional write.
+ * <pre>{@code
+ * FencingGate gate = FencingGate.create(); // Keep one gate for each resource.
+ * quorate.lock("printer").run(lease -> gate.run(lease.token(), () -> printLabel()));
+ * }</pre>
  *
- * <p>Actions run one at a time. A holder may pass as often as it likes with the same token. Safe for use by many
- * threads.
+ * <p><b>A gate does not protect a database or a file that other processes write to</b>, because each process would have
+ * its own gate. Such a resource must check the token itself. In a database, store the highest token in a column, and
+ * compare it with your token in the {@code WHERE} clause of each update. In a file store, use a conditional write.
+ *
+ * <p>The gate is thread-safe, and runs one action at a time. A holder can use the same token any number of times.
  *
  * <p>The idea is from Mike Burrows, "The Chubby lock service for loosely-coupled distributed systems" (2006), section
  * 2.4.
@@ -33,18 +37,18 @@ public final class FencingGate {
     }
 
     /**
-     * Returns a gate that has seen the given token already: the one that was kept with the resource when it was last
-     * written.
+     * Returns a gate that refuses tokens below the given one. After a restart, pass the token that you stored with the
+     * last write to the resource.
      */
     public static FencingGate resumeAt(long highestSeen) {
         return new FencingGate(highestSeen);
     }
 
     /**
-     * Runs the action if the token is not stale. No other action passes the gate meanwhile.
+     * Runs the action and returns its result, unless the gate has seen a higher token. Other actions wait meanwhile.
      *
-     * @throws OwnershipLostException if a higher token has passed; the action did not run
-     * @throws Exception if the action throws it; the token counts as seen
+     * @throws OwnershipLostException if the gate has seen a higher token; the action did not run
+     * @throws Exception if the action throws it; the gate still remembers the token
      */
     public <T> T call(long token, Callable<T> action) throws Exception {
         lock.lock();
@@ -57,9 +61,9 @@ public final class FencingGate {
     }
 
     /**
-     * Runs the action if the token is not stale. No other action passes the gate meanwhile.
+     * Runs the action, unless the gate has seen a higher token. Other actions wait meanwhile.
      *
-     * @throws OwnershipLostException if a higher token has passed; the action did not run
+     * @throws OwnershipLostException if the gate has seen a higher token; the action did not run
      */
     public void run(long token, Runnable action) {
         lock.lock();
@@ -71,7 +75,7 @@ public final class FencingGate {
         }
     }
 
-    /** Returns the highest token that has passed, or {@link Long#MIN_VALUE} if none has. */
+    /** Returns the highest token that the gate has seen, or {@link Long#MIN_VALUE} if it has seen none. */
     public long highest() {
         lock.lock();
         try {

@@ -1,7 +1,7 @@
 package io.quorate.lease;
 
 /**
- * Work that a recipe runs under a lease. An election, a job or a shard gives it a thread of its own.
+ * A task that a recipe runs while it holds a lease. Elections, jobs and shards run the task on a dedicated thread.
  *
  * @param <L> the kind of lease, such as a leadership or a shard
  */
@@ -11,10 +11,12 @@ public interface LeaseTask<L extends Lease> {
     /**
      * Does the work. The recipe releases the lease when this method returns.
      *
-     * <p>The recipe interrupts the thread when the task has to stop, and the method should then return soon. Put the
-     * guard or the token of the lease into everything that the task writes.
+     * <p>When the task has to stop, the recipe interrupts the thread, and this method should then return soon. A write
+     * can still arrive after the next holder has started. Send the lease's {@linkplain Lease#guard() guard} or
+     * {@linkplain Lease#token() token} with each write, so that the backend or your database can refuse such a late
+     * write.
      *
-     * @throws Exception a failure, unless the task was asked to stop
+     * @throws Exception if the work fails; after the task was asked to stop, an exception does not count as a failure
      */
     void run(L lease) throws Exception;
 }

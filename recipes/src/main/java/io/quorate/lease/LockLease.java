@@ -8,26 +8,39 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A lock, a permit or several locks that are held. Closing the lease releases them. */
+/**
+ * Your hold on a lock, on several locks, or on the permits of a semaphore. Closing the lease releases them.
+ *
+ * <pre>{@code
+ * try (LockLease lease = quorate.lock("orders/42").acquire(Duration.ofSeconds(5))) {
+ *     shipOrder(42);
+ * }
+ * }</pre>
+ *
+ * <p><b>Close the lease even if it is lost.</b> Otherwise other clients may have to wait for the lock until your
+ * session ends. There is one safeguard: if the thread that acquired the lease sees {@link #isHeld()} return false, the
+ * client releases the lock 10 seconds later.
+ */
 public interface LockLease extends Lease, AutoCloseable {
 
     /**
-     * Releases the lock. Idempotent. Close a lost lease too: it keeps other clients out while its session lives, or for
-     * 10 seconds after {@link #isHeld()} has returned false to the acquiring thread. Closing never affects the lease of
-     * a later holder.
+     * Releases the lock without blocking. You can close a lease more than once, and closing never affects a later
+     * holder. Close the lease even if it is lost, because other clients may still be waiting for you.
      *
-     * <p>The lease has ended when this returns. The future completes once the next waiter can have the lock; it never
-     * fails. The client repeats the removal until the backend confirms it or the session ends, which frees the lock as
-     * well.
+     * <p>When this method returns, the lease has ended. The client retries the release until the backend confirms it.
+     * If the session ends first, the backend frees the lock anyway.
+     *
+     * @return a future that completes when the next waiter can get the lock; it never fails
      */
     CompletableFuture<Void> closeAsync();
 
     /**
-     * Releases the lock as {@link #closeAsync()} does, and waits for the backend, so that other clients find the lock
-     * free when this returns. Never fails.
+     * Releases the lock as {@link #closeAsync()} does, and waits up to one second for the backend to confirm the
+     * release. After that confirmation, other clients find the lock free. This method never throws.
      *
-     * <p>The wait lasts one second at most. There is none without a connection, on an interrupted thread, on the
-     * client's event loop, or if the lock is gone already. The release then continues in the background.
+     * <p>This method does not wait for the confirmation if the client has no connection, the thread is interrupted, or
+     * the backend has already freed the lock. Nor does it wait if you call it from the client's internal event-loop
+     * thread. An unconfirmed release continues in the background.
      */
     @Override
     void close();
@@ -46,16 +59,17 @@ public interface LockLease extends Lease, AutoCloseable {
     Subscription onRevokeRequested(Consumer<RevocationRequest> callback);
 
     /**
-     * A request to release a lease. The holder decides.
+     * A request that the holder release its lease. The holder decides whether to do so.
      *
      * @param requestedBy the owner name of the client that asks
-     * @param reason why, in its words
-     * @param since when the backend received the first request for this name that it still keeps, by its wall clock;
-     *     for display
+     * @param reason the reason that the asking client gave
+     * @param since when the backend received the request. If the request overwrote an earlier one for the same lock,
+     *     this can be the time of the earlier request. The time comes from the backend's wall clock, so use it only for
+     *     display
      */
     public record RevocationRequest(String requestedBy, String reason, Instant since) {
 
-        /** Escapes foreign text in the name and the reason, because holders log them. */
+        /** Escapes unprintable characters in the name and the reason, so that you can log them safely. */
         public RevocationRequest {
             requestedBy = printable(requestedBy);
             reason = printable(reason);

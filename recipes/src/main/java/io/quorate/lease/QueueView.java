@@ -13,9 +13,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The queue for a lock, a semaphore or a leadership at one moment. It is for display: the queue may have changed since.
+ * A snapshot of the holders and waiters of a lock, a semaphore or a leader election. Use it only for display, because
+ * the queue may have changed since it was read.
  *
- * @param holders the holders in the order of their arrival; for a leadership the leader
+ * @param holders the holders, in the order of their arrival; in an election, the only holder is the leader
  * @param waiters the waiters, the next one first
  */
 public record QueueView(List<Contender> holders, List<Contender> waiters) {

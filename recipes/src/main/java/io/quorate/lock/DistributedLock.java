@@ -12,21 +12,36 @@ import java.util.List;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A fair and fenced lock between processes.
+ * A lock that lets one caller at a time run a piece of code, across all instances of your application.
  *
- * <p>The backend decides the order of the waiters. An uncontended acquisition is one round trip, a hand-over one
- * notification. This object holds nothing: it is a name with methods, cheap to create and safe for use by many threads.
- * {@link #run}, {@link #call} and {@link #asJavaLock()} are re-entrant, and {@link #acquire()} is not.
+ * <pre>{@code
+ * DistributedLock lock = quorate.lock("orders/42");
+ * lock.run(Duration.ofSeconds(5), lease -> shipOrder(42));
+ * }</pre>
+ *
+ * <p>The lock is fair: callers get it in the order in which their requests reach the backend. Quorate renews the lock
+ * while your task runs. If the lock is lost, for example in a long network outage, {@code run} interrupts your task.
+ * With the lease's {@linkplain LockLease#token() fencing token}, your database can refuse a late write.
+ *
+ * <p>{@link #run}, {@link #tryRun}, {@link #call} and {@link #asJavaLock()} are re-entrant. {@link #acquire()},
+ * {@link #tryAcquire()} and {@link #callAsync} are not.
+ *
+ * <p>This object only refers to the lock by its name, so it is cheap to create. It is thread-safe. Acquiring a free
+ * lock takes one round trip to the backend. The next waiter learns of a release through one message from the backend.
  */
 public interface DistributedLock extends Acquirable<LockLease>, Contended {
 
-    /** Returns a builder of the lock of a name. All clients on the same backend and namespace share it. */
+    /**
+     * Returns a builder for the lock of the given name. All clients that use the same name, backend and namespace share
+     * the lock.
+     */
     static Builder builder(String name) {
         return new Builder(name);
     }
 
     /**
-     * Returns a builder of several locks that are acquired as one. Such acquisitions cannot deadlock with each other.
+     * Returns a builder for a multi-lock, which acquires several locks together. Two callers that each acquire one
+     * multi-lock cannot deadlock, even if they list the same locks in a different order.
      *
      * @param names the names of locks, at least one, in any order
      */
@@ -35,15 +50,20 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
     }
 
     /**
-     * Returns this lock as a fair {@link Lock} without conditions, whose {@code unlock} throws if the lock was lost. It
-     * is re-entrant together with {@link #run}, {@link #call} and all other views of the same name and client.
+     * Returns this lock as a fair {@link Lock}, for code that expects that interface. {@link Lock#newCondition()} is
+     * not supported.
      *
-     * <p>{@code unlock} waits for the release as {@link LockLease#close()} does. It throws
-     * {@link io.quorate.OwnershipLostException} if the lease was lost in the meantime: another holder may have worked
-     * at the same time. Use the leases of this interface for fencing and guarded writes.
+     * <p>The returned lock is re-entrant. On one thread, you can nest it with {@link #run}, {@link #tryRun},
+     * {@link #call} and any other {@code asJavaLock()} of the same name and client.
+     *
+     * <p>If the lock was lost while you held it, {@code unlock} throws {@link io.quorate.OwnershipLostException}:
+     * another holder may have worked at the same time. Before that, the lock reports the loss only if you take it again
+     * while you hold it. The {@code Lock} interface also gives you no fencing token to protect your writes. So prefer
+     * {@code run}. Like {@link LockLease#close()}, {@code unlock} waits up to one second for the backend to confirm the
+     * release.
      *
      * <p>{@code tryLock} returns false only if other threads or clients hold the lock or wait for it. If the backend
-     * does not answer, it throws as {@link #tryAcquire(java.time.Duration)} does.
+     * does not answer, {@code tryLock} throws the same exceptions as {@link #tryAcquire(java.time.Duration)}.
      */
     Lock asJavaLock();
 
@@ -58,7 +78,8 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
         }
 
         /**
-         * Sets what a lease does while its session has no connection. By default it is held until its proven deadline.
+         * Sets whether a lease stays held while the client has no connection. The default is
+         * {@link SuspensionPolicy#UNTIL_DEADLINE}, with which a lease survives a short outage.
          */
         public Builder suspensionPolicy(SuspensionPolicy value) {
             this.suspensionPolicy = requireNonNull(value, "suspensionPolicy");
@@ -66,7 +87,7 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
         }
 
         /**
-         * Returns the lock. Sends no request.
+         * Returns the lock for the given client, without acquiring it or contacting the backend.
          *
          * @throws io.quorate.InvalidKeyException if the name is empty
          * @throws io.quorate.SessionClosedException if the client is closed
@@ -76,7 +97,7 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
         }
     }
 
-    /** Builds several locks as one. Reusable, but not thread-safe. */
+    /** Builds a multi-lock, which acquires several locks together. Reusable, but not thread-safe. */
     final class MultiBuilder {
 
         private final List<String> names;
@@ -87,7 +108,8 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
         }
 
         /**
-         * Sets what a lease does while its session has no connection. By default it is held until its proven deadline.
+         * Sets whether a lease stays held while the client has no connection. The default is
+         * {@link SuspensionPolicy#UNTIL_DEADLINE}, with which a lease survives a short outage.
          */
         public MultiBuilder suspensionPolicy(SuspensionPolicy value) {
             this.suspensionPolicy = requireNonNull(value, "suspensionPolicy");
@@ -95,10 +117,10 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
         }
 
         /**
-         * Returns the locks. Sends no request.
+         * Returns the multi-lock for the given client, without acquiring it or contacting the backend.
          *
          * @throws io.quorate.InvalidKeyException if a name is empty
-         * @throws IllegalArgumentException if there is no name, or the same twice
+         * @throws IllegalArgumentException if there are no names, or a name occurs twice
          * @throws io.quorate.SessionClosedException if the client is closed
          */
         public Acquirable<LockLease> build(RecipeHost host) {

@@ -14,73 +14,84 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReadWriteLock;
 
 /**
- * A fair and fenced lock between processes that either many hold for reading or one for writing.
+ * A lock that either many readers or one writer can hold, across all instances of your application.
  *
- * <p>Readers and writers share one queue. A reader waits for the last writer ahead of it, and a writer for everything
- * ahead of it. Neither can starve. An uncontended acquisition is one round trip. A release notifies only the contenders
- * that it unblocks.
+ * <pre>{@code
+ * DistributedReadWriteLock lock = quorate.readWriteLock("catalog");
+ * lock.readLock().run(lease -> exportCatalog());
+ * lock.writeLock().run(lease -> rebuildCatalog());
+ * }</pre>
  *
- * <p><b>Tokens.</b> Each lease has its own token, which follows the order of the queue. The token of a writer is
- * greater than the tokens of all readers and writers before it. The order of the tokens of simultaneous readers has no
- * meaning.
+ * <p>The lock is fair, so neither readers nor writers can starve. They wait in one queue: a reader waits for the
+ * writers ahead of it, and a writer waits for all callers ahead of it.
  *
- * <p><b>Guards.</b> A commit with the guard of a write lease happens only while that lease is held for writing. A
- * commit with the guard of a read lease happens only while that lease is held, so no writer has changed what was read
- * under it. Other readers may commit at the same time.
+ * <p><b>Nested calls.</b> {@code run}, {@code tryRun} and {@code call} are re-entrant, and a thread that holds the
+ * write lock can also take the read lock. A writer can {@linkplain WriteLease#downgrade() downgrade} to a reader. A
+ * reader cannot upgrade to a writer, because two readers that tried would wait for each other. Instead, release the
+ * read lock, acquire the write lock, and read your data again.
  *
- * <p>{@code run} and {@code call} are re-entrant, and a thread that writes may also read. A read lease cannot become a
- * write lease, because two readers that tried would wait for each other. Release it, acquire the lock for writing, and
- * read again. For the other direction see {@link WriteLease#downgrade()}.
+ * <p><b>Tokens.</b> Each lease has its own {@linkplain LockLease#token() fencing token}, and tokens increase in the
+ * order of the queue. So a writer's token is greater than the tokens of all earlier readers and writers. Among readers
+ * that hold the lock together, the order of the tokens has no meaning.
  *
- * <p>It shares nothing with a lock of the same name from {@link io.quorate.Quorate#lock(String)}.
+ * <p><b>Guards.</b> A commit with the {@linkplain LockLease#guard() guard} of a write lease succeeds only while you
+ * hold the write lock. A commit with the guard of a read lease succeeds only while you hold the read lock. So if the
+ * commit succeeds, no writer has changed the data that you read. Other readers can commit at the same time.
+ *
+ * <p>Acquiring a free lock takes one round trip to the backend. A release notifies only the waiters that it unblocks.
+ * This lock is independent of a {@linkplain io.quorate.Quorate#lock(String) plain lock} with the same name.
  */
 public interface DistributedReadWriteLock extends Contended {
 
-    /** Returns a builder of the read-write lock of a name. All clients on the same backend and namespace share it. */
+    /**
+     * Returns a builder for the read-write lock of the given name. All clients that use the same name, backend and
+     * namespace share the lock.
+     */
     static Builder builder(String name) {
         return new Builder(name);
     }
 
-    /** Returns the side for readers, which excludes writers. */
+    /** Returns the read lock, which excludes writers but not other readers. */
     Acquirable<LockLease> readLock();
 
-    /** Returns the side for writers, which excludes all others. */
+    /** Returns the write lock, which excludes readers and other writers. */
     Acquirable<WriteLease> writeLock();
 
     /**
-     * Returns this lock as a {@link ReadWriteLock}, whose {@code unlock} throws if the lock was lost. Each side behaves
-     * as {@link DistributedLock#asJavaLock()} describes.
+     * Returns this lock as a {@link ReadWriteLock}. Its read lock and its write lock behave as
+     * {@link DistributedLock#asJavaLock()} describes, so {@code unlock} throws if the lock was lost.
      *
-     * <p>A writer downgrades by locking for reading and then unlocking for writing. A reader cannot upgrade:
-     * {@code tryLock} returns false, and {@code lock} throws {@link IllegalStateException} instead of waiting for ever.
+     * <p>To downgrade, take the read lock and then release the write lock. A reader cannot upgrade. If a reader asks
+     * for the write lock, {@code tryLock} returns false, and {@code lock} throws {@link IllegalStateException} instead
+     * of waiting for ever.
      */
     ReadWriteLock asJavaReadWriteLock();
 
     /**
-     * A lock that is held for writing. The holder can turn it into one for reading, and no other writer comes in
-     * between.
+     * Your hold on the write lock. You can turn it into a read lease atomically, so that no other writer gets the lock
+     * in between.
      */
     interface WriteLease extends LockLease {
 
         /**
-         * Returns a guard for a commit: the commit happens only if this lease is held for writing by then. It fails
-         * after a downgrade, even if the read lease is held.
+         * Returns a condition that lets a commit succeed only while you hold the write lock. After a downgrade, a
+         * commit with this guard fails, even if you still hold the read lease.
          */
         @Override
         Guard guard();
 
         /**
-         * Turns this lease into one for reading, by one atomic commit. This lease ends when the call begins. Readers
-         * right behind it enter.
+         * Turns this write lease into a read lease in one atomic step. The write lease ends when the call begins.
+         * Readers that wait directly behind you in the queue then get the lock too. However, if an enclosing call on
+         * your thread also holds the write lock, those readers keep waiting while it does.
          *
-         * <p>The new lease has the same ticket and therefore the same token. A new token would be greater than those of
-         * the writers that wait behind it and write later. In a nested call, readers enter only when no outer call
-         * writes any more.
+         * <p>The read lease keeps your place in the queue and your fencing token. So the writers that wait behind you
+         * still have greater tokens.
          *
          * <p>If the downgrade fails, the client gives up the lock. This lease is then lost, so {@code run} and
          * {@code call} throw an {@link io.quorate.OwnershipLostException}.
          *
-         * @return the lease for reading
+         * @return the read lease, which you must close
          * @throws io.quorate.OwnershipLostException if this lease is lost
          * @throws InterruptedException if the thread is interrupted while it waits
          * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
@@ -106,7 +117,8 @@ public interface DistributedReadWriteLock extends Contended {
         }
 
         /**
-         * Sets what a lease does while its session has no connection. By default it is held until its proven deadline.
+         * Sets whether a lease stays held while the client has no connection. The default is
+         * {@link SuspensionPolicy#UNTIL_DEADLINE}, with which a lease survives a short outage.
          */
         public Builder suspensionPolicy(SuspensionPolicy value) {
             this.suspensionPolicy = requireNonNull(value, "suspensionPolicy");
@@ -114,7 +126,7 @@ public interface DistributedReadWriteLock extends Contended {
         }
 
         /**
-         * Returns the lock. Sends no request.
+         * Returns the lock for the given client, without acquiring it or contacting the backend.
          *
          * @throws io.quorate.InvalidKeyException if the name is empty
          * @throws io.quorate.SessionClosedException if the client is closed

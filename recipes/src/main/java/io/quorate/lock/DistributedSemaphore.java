@@ -12,89 +12,108 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A fair semaphore between processes: each acquisition takes as many permits as it needs.
+ * A semaphore that limits how many callers work at the same time, across all instances of your application.
  *
- * <p>An acquisition is one entry in the queue and one round trip, for any number of permits. It succeeds when it fits
- * into the semaphore together with everything ahead of it. No acquisition overtakes a larger one, and none holds some
- * of its permits while it waits for the others. Acquiring through this interface takes one permit; {@link #withPermits}
- * takes more.
+ * <pre>{@code
+ * DistributedSemaphore exports = quorate.semaphore("exports", 4);
+ * exports.run(lease -> exportOrders()); // takes one permit
+ * exports.withPermits(3).run(lease -> exportEverything());
+ * }</pre>
  *
- * <p><b>The number of permits</b> comes from the code, and the backend does not keep it. Each acquisition counts with
- * the number of its own semaphore object. If objects of one name have different numbers, as two releases have during a
- * deployment, the permits in use never exceed the largest number, and the queue keeps its order.
+ * <p>The semaphore is fair. A caller gets its permits when there are enough for it and for all callers ahead of it in
+ * the queue. So a small request never overtakes a large one. A caller gets all its permits at once, and holds none of
+ * them while it waits. The semaphore is not re-entrant: a nested call takes further permits.
  *
- * <p><b>An override</b> replaces the numbers of all clients, from {@link #setPermits} until {@link #clearOverride}. If
- * the number rises, waiters enter. If it falls, holders keep their permits, and no waiter enters until enough permits
- * were released.
+ * <p><b>The limit.</b> Your code sets the <i>limit</i>, the total number of permits, and the backend does not store it.
+ * Each caller applies the limit of its own semaphore object. During a deployment, two versions of your application may
+ * use different limits for the same name. The permits in use then never exceed the larger limit, and the queue keeps
+ * its order.
  *
- * <p><b>A release</b> notifies the first waiter, and the waiters that watched exactly this holder. There are none if
- * the permits are released in the order of their acquisition, and otherwise fewer than there are permits. A waiter that
- * waits for more than eight holders at the same time watches the whole queue.
+ * <p><b>Changing the limit at runtime.</b> {@link #setPermits} stores an <i>override</i>, which replaces the limit of
+ * all clients until you call {@link #clearOverride}. If the limit rises, waiters get the new permits. If the limit
+ * falls, holders keep their permits, and waiters wait until enough permits have been released.
  *
- * <p>{@link #view()}, {@link #requestRevocation} and the methods for the override do not depend on the number of this
- * object, so a tool may pass any number. The view computes the holders from the queue. It may misplace an acquisition
- * that was granted just as the override was set. After you have cleared an override above the number in the code, it
- * lists the surplus holders as waiters.
+ * <p><b>Fencing.</b> The {@linkplain LockLease#token() tokens} of the leases increase in the order of the queue and
+ * identify the holders. You cannot use them to refuse late writes, because several callers hold permits at the same
+ * time. A commit with the {@linkplain LockLease#guard() guard} of a lease succeeds only while the permits of that lease
+ * are held.
  *
- * <p>Tokens increase in the order of the queue. They identify holders, but cannot fence them, because several hold at
- * the same time. A commit with the guard of a lease happens only while the permits of that lease are held.
+ * <p><b>Cost.</b> An acquisition takes one entry in the queue and one round trip, for any number of permits. If holders
+ * release their permits in the order in which they got them, a release notifies only the first waiter. A release in
+ * another order can notify several waiters, because each waiter watches the callers that block it. The number of these
+ * extra notifications is less than the semaphore's limit. However, if more than eight holders block a waiter, that
+ * waiter is notified of every change in the queue.
+ *
+ * <p><b>Monitoring.</b> An administration tool need not know your application's limit, and can create the semaphore
+ * with any limit. That number does not affect {@link #view()}, {@link #requestRevocation}, or the methods that set,
+ * read and clear the override.
+ *
+ * <p>{@code view()} computes the holders from the queue, and can be wrong in two cases. First, it may misreport a
+ * caller that got its permits at the moment when an override was set. Second, after you clear an override, callers may
+ * still hold more permits than the original limit allows. {@code view()} then lists the extra holders as waiters.
  */
 public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
 
     /**
-     * Returns a builder of the semaphore of a name. All clients on the same backend and namespace share it.
+     * Returns a builder for the semaphore of the given name. All clients that use the same name, backend and namespace
+     * share the semaphore.
      *
-     * @param permits how many permits there are, unless they are {@linkplain #setPermits overridden}
-     * @throws IllegalArgumentException if there are fewer than 1
+     * @param permits the total number of permits, unless {@link #setPermits} overrides it
+     * @throws IllegalArgumentException if {@code permits} is less than 1
      */
     static Builder builder(String name, int permits) {
         return new Builder(name, permits);
     }
 
     /**
-     * Returns a view by which each acquisition takes the given number of permits at once.
+     * Returns a view of this semaphore in which each acquisition takes the given number of permits at once.
      *
-     * <p>While an override allows fewer, such an acquisition waits, and so do all behind it. They continue when the
-     * override is raised or cleared, or when the acquisition times out or is cancelled.
+     * <p>If an {@linkplain #setPermits override} lowers the limit below that number, the acquisition waits and blocks
+     * all callers behind it. The queue moves again when the override is raised or cleared, or when the acquisition
+     * times out or is cancelled.
      *
-     * @param permits from 1 to the number with which this object was created, whatever the override is
-     * @throws IllegalArgumentException if it is outside that range
+     * @param permits from 1 to the limit with which you created this semaphore, regardless of any override
+     * @throws IllegalArgumentException if {@code permits} is outside that range
      */
     Acquirable<LockLease> withPermits(int permits);
 
     /**
-     * Returns the number of permits there are in all: the override, or else the number of this object.
+     * Returns the total number of permits. This is the {@linkplain #setPermits override} if one is set, and otherwise
+     * the limit with which you created this semaphore.
      *
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      */
     int permits() throws InterruptedException;
 
-    /** Reads the number of permits there are in all. */
+    /** Reads the total number of permits as {@link #permits()} does, without blocking. */
     CompletableFuture<Integer> permitsAsync();
 
     /**
-     * Returns how many permits are free, for display; the number may have changed when this returns. Waiters may be
-     * ahead of a new acquisition. Never negative. It counts the holders that {@link #view()} lists.
+     * Returns the number of free permits: the total, minus the permits of the holders that {@link #view()} lists. The
+     * result is never negative. Use it only for display: the number can change at any time, and waiters may get the
+     * free permits before you.
      *
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      */
     int availablePermits() throws InterruptedException;
 
-    /** Reads how many permits are free. See {@link #availablePermits()}. */
+    /** Reads the number of free permits as {@link #availablePermits()} does, without blocking. */
     CompletableFuture<Integer> availablePermitsAsync();
 
     /**
-     * Overrides the number of permits for all clients. The override outlasts restarts and deployments, until
-     * {@link #clearOverride} ends it. With 0 permits, acquisitions wait. Clients learn of it by a watch, so one may
-     * still grant permits by the former number just after this call has returned.
+     * Overrides the total number of permits for all clients. The override survives restarts and deployments, until you
+     * call {@link #clearOverride}. With 0 permits, all new callers wait.
      *
-     * @param permits not negative
-     * @throws IllegalArgumentException if it is negative
+     * <p>The backend notifies the clients asynchronously. So a client may still apply the old limit just after this
+     * call has returned.
+     *
+     * @param permits the new limit; not negative
+     * @throws IllegalArgumentException if {@code permits} is negative
      * @throws io.quorate.OutcomeUnknownException if the session ended, or the backend did not answer within the
-     *     operation timeout of the client, and it may have happened
-     * @throws InterruptedException if the thread is interrupted while it waits for the answer; it may have happened
+     *     client's operation timeout; the override may have been stored
+     * @throws InterruptedException if the thread is interrupted while it waits; the override may have been stored
      */
     void setPermits(int permits) throws InterruptedException;
 
@@ -102,26 +121,27 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
     CompletableFuture<Void> setPermitsAsync(int permits);
 
     /**
-     * Returns the number of permits that {@link #setPermits} has stored; empty if the numbers in the code count. A
-     * stored value that is not a number counts as 0.
+     * Returns the number of permits that {@link #setPermits} has stored, or empty if there is no override. If the
+     * backend contains an override that is not a valid number, Quorate treats it as 0 permits.
      *
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      */
     OptionalInt permitsOverride() throws InterruptedException;
 
-    /** Reads the override. See {@link #permitsOverride()}. */
+    /** Reads the override as {@link #permitsOverride()} does, without blocking. */
     CompletableFuture<OptionalInt> permitsOverrideAsync();
 
     /**
-     * Ends the override, so that the numbers in the code count again. Errors as for {@link #setPermits}.
+     * Removes the override, so that each client applies the limit from its own code again. This method can fail in the
+     * same ways as {@link #setPermits}.
      *
      * @return false if there was no override
-     * @throws InterruptedException if the thread is interrupted while it waits for the answer; it may have happened
+     * @throws InterruptedException if the thread is interrupted while it waits; the override may have been removed
      */
     boolean clearOverride() throws InterruptedException;
 
-    /** Ends the override, without blocking. See {@link #clearOverride}. */
+    /** Removes the override as {@link #clearOverride} does, without blocking. */
     CompletableFuture<Boolean> clearOverrideAsync();
 
     /** Builds a semaphore. Reusable, but not thread-safe. */
@@ -141,7 +161,8 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
         }
 
         /**
-         * Sets what a lease does while its session has no connection. By default it is held until its proven deadline.
+         * Sets whether a lease stays held while the client has no connection. The default is
+         * {@link SuspensionPolicy#UNTIL_DEADLINE}, with which a lease survives a short outage.
          */
         public Builder suspensionPolicy(SuspensionPolicy value) {
             this.suspensionPolicy = requireNonNull(value, "suspensionPolicy");
@@ -149,7 +170,7 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
         }
 
         /**
-         * Returns the semaphore. Sends no request.
+         * Returns the semaphore for the given client, without contacting the backend.
          *
          * @throws io.quorate.InvalidKeyException if the name is empty
          * @throws io.quorate.SessionClosedException if the client is closed

@@ -5,10 +5,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A recipe that works in the background until it or its client is closed, such as an election or a membership.
+ * A recipe that works in the background, such as a leader election or a group membership. The recipe works until you
+ * close it or its client. It is thread-safe.
  *
- * <p>A method that begins work throws {@link SessionClosedException} once the client is closed, and
- * {@link IllegalStateException} if only this handle is. Safe for use by many threads.
+ * <p>After the client is closed, a method that would begin work throws {@link SessionClosedException}. If the recipe is
+ * closed while its client is open, such a method throws {@link IllegalStateException}.
  */
 public interface RecipeHandle extends AutoCloseable {
 
@@ -18,22 +19,29 @@ public interface RecipeHandle extends AutoCloseable {
     /** Returns the state, without asking the backend. */
     RecipeState state();
 
-    /** Returns why the recipe is joining, degraded or failed; empty if it knows no failure at the moment. */
+    /**
+     * Returns the failure that explains why the state is {@code JOINING}, {@code DEGRADED} or {@code FAILED}. The
+     * result is empty if the recipe knows of no failure at the moment.
+     */
     Optional<Throwable> lastFailure();
 
     /**
-     * Closes the recipe without blocking. Idempotent. The future completes when its work has stopped and its entries
-     * are gone, or their session has ended. It never fails. It may complete on an event loop, so what depends on it
-     * must not block.
+     * Closes the recipe without blocking. You can call this method more than once.
+     *
+     * <p>The future completes when the recipe has stopped its work and removed its entries from the backend. If the
+     * session has ended, the future does not wait for that removal. The future never fails. It may complete on the
+     * client's internal event-loop thread, so code that you attach to it must not block.
      */
     CompletableFuture<Void> closeAsync();
 
     /**
-     * Closes the recipe as {@link #closeAsync()} does, and waits until its tasks have stopped, at most for its close
-     * timeout. It does not wait for them on an event loop, in a callback, or in a task of this recipe.
+     * Closes the recipe as {@link #closeAsync()} does, and waits until its tasks have stopped, but no longer than the
+     * recipe's close timeout. Like {@link io.quorate.lease.LockLease#close()}, this method then waits up to one second
+     * for the backend's confirmation. After that confirmation, other clients can see that this instance has left.
      *
-     * <p>It then waits for the backend as {@link io.quorate.lease.LockLease#close()} does, so that other clients see
-     * the effect. An interrupt ends either wait and stays set.
+     * <p>If the thread is interrupted, this method stops waiting and leaves the interrupt flag set. It does not wait
+     * for the tasks if you call it from a callback, from a task of this recipe, or from the client's internal
+     * event-loop thread.
      */
     @Override
     void close();

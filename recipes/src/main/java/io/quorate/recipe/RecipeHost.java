@@ -2,7 +2,10 @@ package io.quorate.recipe;
 
 import io.quorate.ForAuthors;
 
-/** Something on which recipes can be built: a {@link io.quorate.Quorate} client, or the context of another recipe. */
+/**
+ * The client on which a recipe is built. Where a method asks for a {@code RecipeHost}, pass your
+ * {@link io.quorate.Quorate} client. Authors of recipes can also pass the context of another recipe.
+ */
 @FunctionalInterface
 public interface RecipeHost {
 

@@ -1,22 +1,25 @@
 package io.quorate.recipe;
 
 /**
- * The state of a recipe that works in the background. {@link RecipeHandle#lastFailure()} says why it is not
- * {@link #ACTIVE}.
+ * The state of a recipe that works in the background. If a failure keeps the recipe from being {@link #ACTIVE},
+ * {@link RecipeHandle#lastFailure()} returns that failure.
  */
 public enum RecipeState {
     /** Built, but not started. */
     NEW,
-    /** Started, but other clients do not see it yet, or no longer. It keeps trying. */
+    /**
+     * The recipe is started, but is not registered in the backend at the moment, so other clients cannot see it. It
+     * keeps trying to register.
+     */
     JOINING,
-    /** Takes part. A candidate is active both while it waits and while it leads. */
+    /** The recipe works normally. A candidate in an election is active both while it waits and while it leads. */
     ACTIVE,
-    /** Takes part, but some of its work keeps failing. */
+    /** The recipe is running, but some of its work keeps failing. */
     DEGRADED,
-    /** Has given up, or cannot take part as it is configured. */
+    /** The recipe has stopped trying after a failure, or cannot work with its current settings. */
     FAILED,
-    /** Closed by itself or with its client, and still stopping its work. */
+    /** The recipe or its client was closed, and the recipe is still stopping its work. */
     CLOSING,
-    /** Has ended. Terminal. */
+    /** The recipe has ended. This state is final. */
     CLOSED
 }

@@ -8,15 +8,28 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A coordination service, seen through sessions.
+ * The service that stores the shared state of the recipes, such as PostgreSQL or ZooKeeper.
  *
- * <p>An application creates a backend, opens clients on it, and closes it. That use is stable. Implementing this
- * interface is {@linkplain ForAuthors for authors}.
+ * <p>Usually, {@link io.quorate.Quorate#open(String)} creates and closes the backend for you. If you create a backend
+ * yourself, close it after its clients:
  *
- * <p>Implementations are thread-safe. Creating a backend starts nothing; threads and connections begin with the first
- * {@link #open(SessionOptions)} and end with {@link #close()}. Threads should also end by themselves soon after the
- * last session; the contracts of the recipes expect that. The backend of a {@code member:} URI is the exception: its
- * member runs from its creation, because the other members need it.
+ * <pre>{@code
+ * try (Backend backend = Backends.create("postgresql://app@localhost/shop");
+ *         Quorate quorate = Quorate.open(backend)) {
+ *     runApplication(quorate);
+ * }
+ * }</pre>
+ *
+ * <p>Creating a backend, passing it to a client and closing it are part of the stable API. The other methods are
+ * {@linkplain ForAuthors for authors of backends}, and may change in a minor release.
+ *
+ * <p>Implementations are thread-safe. A backend starts its threads and connections when the first session is
+ * {@linkplain #open(SessionOptions) opened}, and ends them in {@link #close()}. Only the backend of a {@code member:}
+ * URI starts earlier: it runs a quorum member from the moment you create it, because the other members need that member
+ * for their majority.
+ *
+ * <p>If you implement a backend, also let its threads end soon after the last session has ended, even without
+ * {@code close()}. Quorate's contract tests for the recipes expect that.
  */
 public interface Backend extends AutoCloseable {
 
@@ -94,8 +107,9 @@ public interface Backend extends AutoCloseable {
     }
 
     /**
-     * Closes every open session, then stops and joins the threads of this backend. Idempotent, callable from any
-     * thread, callbacks included; a call on an event loop of this backend does not wait for that event loop.
+     * Closes every open session, stops the threads of this backend, and waits for them to end. You can call this method
+     * more than once and from any thread, even from a callback. If you call it from one of the backend's own event-loop
+     * threads, it does not wait for that thread to end.
      */
     @Override
     void close();

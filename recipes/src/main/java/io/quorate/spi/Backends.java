@@ -20,9 +20,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the backend that a URI names among the providers on the class path or module path. Use it to wrap a backend,
- * for example in a {@link io.quorate.breaker.guard.GuardedBackend}, before you open a client. Otherwise call
- * {@link Quorate#open(String)}.
+ * Creates a backend from a URI. The backend's artifact must be on the class path or the module path.
+ *
+ * <p>Usually, you call {@link Quorate#open(String)} instead. Use this class if you want to wrap the backend before you
+ * open a client, for example in a {@link io.quorate.breaker.guard.GuardedBackend}.
  */
 public final class Backends {
 
@@ -50,10 +51,14 @@ public final class Backends {
     private Backends() {}
 
     /**
-     * Creates a backend, which the caller closes. Nothing is started and nothing is contacted yet, unless the URI
-     * {@linkplain #startsMember starts a member}. That fails as {@link Quorate.Builder#openLazily(String)} says.
+     * Creates the backend that a URI names. You must close the backend yourself.
      *
-     * @throws IllegalArgumentException if the URI is malformed or no provider knows its scheme
+     * <p>This call starts no thread and opens no connection, except with a {@code member:} URI. Such a URI starts a
+     * quorum member at once. If the member cannot start, this method throws the same exceptions as
+     * {@link Quorate.Builder#openLazily(String)}.
+     *
+     * @throws IllegalArgumentException if the URI is malformed or no backend for its scheme is on the class path or the
+     *     module path
      */
     public static Backend create(String uri) {
         URI parsed = parse(uri);

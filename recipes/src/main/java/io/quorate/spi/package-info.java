@@ -1,23 +1,25 @@
 /**
- * The backend interface: everything a recipe may ask of a coordination service, and nothing else.
+ * The interface between the recipes and a backend. Applications need only its two stable types,
+ * {@link io.quorate.spi.Backend} and {@link io.quorate.spi.Backends}. The other types are for the authors of backends,
+ * recipes and tools. This package depends on no particular recipe or backend.
  *
- * <p>A {@link io.quorate.spi.Backend} opens {@link io.quorate.spi.Session sessions}. A session reads, commits guarded
- * batches, queues up for {@linkplain io.quorate.spi.Ticket tickets}, and watches. Two kinds of position run through all
- * of it: a <em>revision</em> is a place in the one total order of commits of a backend, the same for every session; an
- * instant is a reading of the session's {@link io.quorate.spi.Ticker}, meaningful in this process only.
+ * <p>A backend opens {@linkplain io.quorate.spi.Session sessions}. A session reads entries, commits changes, and
+ * watches keys. A session can also join a queue, such as that of a lock. An entry called a
+ * {@linkplain io.quorate.spi.Ticket ticket} marks the session's place in the queue.
  *
- * <p>Threads: results, watch batches and state changes of one session arrive on its <em>event loop</em>, in order, one
- * at a time. The event loop belongs to the backend, is never its I/O thread, and must not be blocked. Dependents of a
- * returned future that are added without an executor run on the event loop as well.
+ * <p><b>Order and time.</b> A <em>revision</em> is the sequence number of a commit. You can compare revisions from
+ * different sessions of the same backend. An <em>instant</em> is a time from the session's clock, its
+ * {@link io.quorate.spi.Ticker}. You cannot compare instants from different processes.
  *
- * <p>Errors: every failure is a {@link io.quorate.QuorateException}, whose {@link io.quorate.QuorateException#outcome()
- * outcome} says whether the operation certainly did not happen, may have happened, or failed because what it relied on
- * is gone. An argument that can be refused locally is refused by throwing from the call itself, before anything is
- * sent.
+ * <p><b>Threads.</b> A session delivers the results of operations, the changes of watched keys and the changes of its
+ * own state in order, one at a time. It delivers them on a thread called its <em>event loop</em>. The event loop
+ * belongs to the backend, but is never the backend's I/O thread. Do not block the event loop. A stage that you attach
+ * to a returned future without an executor also runs on the event loop.
  *
- * <p>This package knows no recipe and no backend. It is for authors, except for the stable types that applications use:
- * {@code Backend}, {@code Backends}, {@code BackendView}, {@code OpenSession}, {@code Place}, {@code SessionEvent} and
- * {@code SessionState}.
+ * <p><b>Errors.</b> Every failure is a {@link io.quorate.QuorateException}. Its
+ * {@linkplain io.quorate.QuorateException#outcome() outcome} says whether the operation did not happen, may have
+ * happened, or needed a session or lease that has ended. If a method can tell locally that an argument is invalid, it
+ * throws before it sends anything.
  */
 @ForAuthors
 @NullMarked

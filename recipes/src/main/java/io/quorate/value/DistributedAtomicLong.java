@@ -8,15 +8,21 @@ import io.quorate.recipe.RecipeHost;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A number that all clients of a backend share. It is 0 until it is changed, and again after its entry was deleted.
+ * A counter that all instances of your application share. The counter starts at 0, and returns to 0 if its entry in the
+ * backend is deleted.
  *
- * <p>Each addition counts once, even if the reply to it is lost. While a commit is under way, the additions of one
- * client are merged into the next commit, so that many threads can add at the same time.
+ * <pre>{@code
+ * DistributedAtomicLong exports = quorate.atomicLong("exports");
+ * long total = exports.addAndGet(1);
+ * }</pre>
+ *
+ * <p>The counter applies each addition only once, even if the backend's reply is lost. Many threads can add at the same
+ * time: while one write is in progress, the client combines further additions into its next write.
  */
 public interface DistributedAtomicLong extends AtomicValue<Long> {
 
     /**
-     * Returns the number of the given name, which all clients on the same backend and namespace share.
+     * Returns the counter with the given name. All clients on the same backend and namespace share it.
      *
      * @throws SessionClosedException if the client is closed
      */
@@ -25,23 +31,25 @@ public interface DistributedAtomicLong extends AtomicValue<Long> {
     }
 
     /**
-     * Adds to the number, and returns the sum. Each addition has a sum of its own, as if all had been made one after
-     * the other.
+     * Adds to the counter, and returns the new value. Concurrent callers each get their own result, as if their
+     * additions had happened one after the other.
      *
-     * @param delta may be negative
-     * @throws ArithmeticException if the sum would exceed the range of a {@code long}; this addition does not count,
-     *     others do
-     * @throws TimeoutExceededException if the backend was not reached in time; the addition does not count
-     * @throws OutcomeUnknownException if the addition counts once or not at all; read the number before you repeat it
-     * @throws BackendUnavailableException if the backend cannot be reached; the addition does not count
+     * @param delta the amount to add, which may be negative
+     * @throws ArithmeticException if the result would overflow a {@code long}. This addition is not applied, and
+     *     concurrent additions are not affected
+     * @throws TimeoutExceededException if the backend was not reached in time; the addition was not applied
+     * @throws OutcomeUnknownException if it is unknown whether the addition was applied. It is applied at most once.
+     *     Read the counter before you repeat the addition
+     * @throws BackendUnavailableException if the backend cannot be reached; the addition was not applied
      * @throws IllegalStateException if another program has stored something that is not a number
-     * @throws InterruptedException if the thread is interrupted while it waits; the addition may count
+     * @throws InterruptedException if the thread is interrupted while it waits; the addition may have been applied
      */
     long addAndGet(long delta) throws InterruptedException;
 
     /**
-     * Adds without blocking. The future completes on the callback executor. Cancelling it, or letting it time out,
-     * withdraws the addition unless it was sent already.
+     * Runs {@link #addAndGet} without blocking. The future completes on the client's callback executor. If you cancel
+     * the future or let it time out, the client discards the addition, unless it has already sent the addition to the
+     * backend.
      */
     CompletableFuture<Long> addAndGetAsync(long delta);
 }

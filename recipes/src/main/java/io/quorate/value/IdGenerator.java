@@ -6,26 +6,37 @@ import io.quorate.recipe.RecipeHost;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Returns ids that no other call for the same name has returned or will return, in any process.
+ * Generates ids that are unique across all instances of your application. Generators with the same name never return
+ * the same id twice.
  *
- * <p>Ids are positive, increase within a client that keeps its floor, and have gaps. They depend neither on clocks nor
- * on worker numbers. A commit reserves a block of {@value #BLOCK_SIZE} ids, and no two commits have the same revision.
- * The generator reserves blocks ahead of time, so most calls do not wait. Safe for use by many threads.
+ * <pre>{@code
+ * IdGenerator orderIds = quorate.idGenerator("orders");
+ * long id = orderIds.next();
+ * }</pre>
  *
- * <p>The <i>floor</i> is a number that all ids exceed. It lets an application continue ids from another source, such as
- * a database sequence. A block begins at {@code (floor / BLOCK_SIZE + revision) * BLOCK_SIZE}. Revisions keep rising
- * across a restore from a backup or a move to another backend, so neither needs a new floor.
+ * <p>Ids are positive and have gaps. They do not depend on clocks, and you don't have to assign a number to each
+ * instance. The generator reserves blocks of {@value #BLOCK_SIZE} ids ahead of time, so most calls do not wait for the
+ * backend. A generator is thread-safe.
+ *
+ * <p>To continue the ids of another source, such as a database sequence, pass a <i>floor</i> to {@link #of}. All
+ * generated ids are greater than the floor. Within one client, ids increase as long as you use the same floor.
+ *
+ * <p>The generator reserves each block with one write, and the backend gives each write a unique revision number. The
+ * block begins at {@code (floor / BLOCK_SIZE + revision) * BLOCK_SIZE}. Revision numbers keep rising after you restore
+ * a backup or move to another backend, so the ids stay unique without a new floor.
  */
 public interface IdGenerator {
 
-    /** How many ids one commit reserves. */
+    /** The number of ids that one write to the backend reserves. */
     int BLOCK_SIZE = 1024;
 
     /**
-     * Returns a generator whose ids are all above a floor. The backend keeps the highest floor that any client has
-     * used, and applies it to all later blocks. {@code Quorate.idGenerator} passes 0, which suits new ids.
+     * Returns a generator whose ids are all greater than {@code floor}. The backend remembers the highest floor that
+     * any client has used for this name, and applies it to all ids that are reserved later. If you have no existing
+     * ids, use {@code Quorate.idGenerator}, which passes 0.
      *
-     * @param floor at least the highest id from the earlier source, or 0 if there is none; at most 2<sup>62</sup> - 1
+     * @param floor the highest id that your previous id source has issued, or any greater number. Pass 0 if you have no
+     *     existing ids. The maximum is 2<sup>62</sup> - 1
      * @throws IllegalArgumentException if the floor is out of its range
      * @throws SessionClosedException if the client is closed
      */
@@ -37,7 +48,8 @@ public interface IdGenerator {
     String name();
 
     /**
-     * Returns the next id. If no reserved id is left, waits at most for the operation timeout.
+     * Returns the next id. If the generator has used up its reserved ids, this method waits for the backend to reserve
+     * more, at most for the client's operation timeout.
      *
      * @throws BackendUnavailableException if no reserved id is left and the backend did not grant more in time
      * @throws SessionClosedException if the client is closed
@@ -46,9 +58,10 @@ public interface IdGenerator {
     long next() throws InterruptedException;
 
     /**
-     * Returns the next id without blocking. If it has to wait for the backend, the future completes on the callback
-     * executor. The operation timeout does not apply. The future fails if the reservation fails, for example with
-     * {@link BackendUnavailableException}, or with {@link SessionClosedException} if the client is closed.
+     * Returns the next id without blocking. If the generator first has to reserve more ids in the backend, the future
+     * completes on the callback executor. The operation timeout does not apply. The future fails if the reservation
+     * fails, for example with {@link BackendUnavailableException}, or with {@link SessionClosedException} if the client
+     * is closed.
      */
     CompletableFuture<Long> nextAsync();
 }

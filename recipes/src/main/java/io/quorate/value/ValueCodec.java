@@ -6,9 +6,14 @@ import io.quorate.Bytes;
 import java.util.function.Function;
 
 /**
- * Encodes the values of an {@link AtomicValue}, and decodes them again. {@code JacksonCodec} is one for JSON documents.
+ * Converts the value of an {@link AtomicValue} to bytes and back. Use {@link #text()} for strings and
+ * {@code JacksonCodec} for JSON, or create a codec from two functions:
  *
- * <p>Many threads may call it at the same time. It must not block.
+ * <pre>{@code
+ * ValueCodec<URI> codec = ValueCodec.of(uri -> Bytes.utf8(uri.toString()), bytes -> URI.create(bytes.utf8()));
+ * }</pre>
+ *
+ * <p>A codec must be thread-safe, and must not block.
  *
  * @param <T> an immutable type
  */
@@ -17,10 +22,10 @@ public interface ValueCodec<T> {
     /** Encodes a value. */
     Bytes encode(T value);
 
-    /** Decodes a value. Any exception says that it cannot be decoded. */
+    /** Decodes a value. An implementation may throw any exception to report that the bytes are invalid. */
     T decode(Bytes bytes);
 
-    /** Returns a codec of two functions. */
+    /** Returns a codec that encodes and decodes with the given functions. */
     static <T> ValueCodec<T> of(Function<? super T, Bytes> encoder, Function<? super Bytes, ? extends T> decoder) {
         requireNonNull(encoder, "encoder");
         requireNonNull(decoder, "decoder");
@@ -37,7 +42,7 @@ public interface ValueCodec<T> {
         };
     }
 
-    /** Returns a codec of text in UTF-8. */
+    /** Returns a codec that stores strings as UTF-8. */
     static ValueCodec<String> text() {
         return of(Bytes::utf8, Bytes::utf8);
     }

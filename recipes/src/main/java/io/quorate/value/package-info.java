@@ -1,8 +1,8 @@
 /**
  * Values, counters and ids that all clients of a backend share.
  *
- * <p>A {@link io.quorate.value.DistributedAtomicLong} is a number, an {@link io.quorate.value.AtomicValue} anything
- * that a {@link io.quorate.value.ValueCodec} can encode, and an {@link io.quorate.value.IdGenerator} returns numbers
+ * <p>A {@link io.quorate.value.DistributedAtomicLong} is a counter. An {@link io.quorate.value.AtomicValue} holds any
+ * value that a {@link io.quorate.value.ValueCodec} can encode. An {@link io.quorate.value.IdGenerator} returns numbers
  * that never repeat.
  */
 @NullMarked

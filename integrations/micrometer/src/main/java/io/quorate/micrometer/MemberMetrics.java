@@ -12,16 +12,21 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * Shows a member of an embedded ensemble in Micrometer registries. Needs {@code quorate-backend-embedded}, which this
- * module does not bring.
+ * Reports the metrics of an {@link EnsembleMember} to Micrometer. Add the dependency {@code quorate-backend-embedded}
+ * yourself, because this module does not include it.
  *
- * <p>The tag {@code member} has the name of this member in {@link EnsembleMember#describe()}, such as {@code member-1}.
+ * <pre>{@code
+ * new MemberMetrics(member).bindTo(meterRegistry);
+ * }</pre>
+ *
+ * <p>The tag {@code member} contains the member's name, such as {@code member-1}. {@link EnsembleMember#describe()}
+ * uses the same name.
  */
 public final class MemberMetrics implements MeterBinder {
 
     private final EnsembleMember member;
 
-    /** Creates the metrics of a member, which the application keeps and closes. */
+    /** Creates the metrics of a member. You remain responsible for closing the member. */
     public MemberMetrics(EnsembleMember member) {
         this.member = member;
     }

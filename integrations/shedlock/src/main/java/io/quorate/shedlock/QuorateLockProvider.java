@@ -24,15 +24,24 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 
 /**
- * Keeps the locks of ShedLock in Quorate. An application needs one, and declares it as its {@code LockProvider}.
+ * Stores ShedLock's locks in Quorate. Declare one instance as your application's {@code LockProvider}:
  *
- * <p>The lock {@code report} of ShedLock is the lock {@code shedlock:report} of Quorate. If the process of a task ends,
- * its lock becomes free as soon as the session has expired, and need not wait for the end of {@code lockAtMostFor}.
+ * <pre>
+ * &#64;Bean
+ * LockProvider lockProvider(Quorate quorate) {
+ *     return new QuorateLockProvider(quorate);
+ * }
+ * </pre>
  *
- * <p>{@code lockAtMostFor} ends the lease even if the task still runs. {@code lockAtLeastFor} holds even if the process
- * ends; it is measured by the clock of the backend, so the clocks of the instances may differ.
+ * <p>The ShedLock lock {@code report} becomes the Quorate lock {@code shedlock:report}. If a process dies during a
+ * task, the lock becomes free as soon as the session of that process expires, even before {@code lockAtMostFor} has
+ * passed.
  *
- * <p>Thread-safe. The client remains the caller's to close.
+ * <p>After {@code lockAtMostFor}, the lock is released even if the task is still running. No instance can run the task
+ * again until {@code lockAtLeastFor} has passed, even if the process that ran the task has ended. Quorate measures that
+ * time with the backend's clock, so the clocks of your instances may differ.
+ *
+ * <p>This class is thread-safe. It does not close the client.
  */
 public final class QuorateLockProvider implements ExtensibleLockProvider {
 
@@ -47,7 +56,7 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     }
 
     /**
-     * Acquires the lock if it is free and {@code lockAtLeastFor} of the last task is over. Does not wait for other
+     * Acquires the lock if it is free and the previous run's {@code lockAtLeastFor} has passed. Does not wait for other
      * holders.
      *
      * @return the lock, or empty if the task must not run
@@ -64,12 +73,15 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     }
 
     /**
-     * Returns the lease under which a task of this provider runs, for its token and its guard. Ask for it at the
-     * beginning of the task: if {@code lockAtMostFor} ends before the task, another thread of this process may hold the
-     * next lease under the same name.
+     * Returns the lease of the running task. The <i>lease</i> represents the task's hold on the lock. Send the lease's
+     * fencing token or guard with your writes, so that the data store can refuse a write from a task that has lost the
+     * lock.
+     *
+     * <p>Call this method at the beginning of the task. After {@code lockAtMostFor} has passed, this method may return
+     * the lease of another thread that has since taken the same lock.
      *
      * @param lockName the name of the lock, as {@code @SchedulerLock} states it
-     * @return empty if no task of this provider runs under the lock
+     * @return the lease, or empty if no task of this provider runs under the lock
      */
     public Optional<Lease> lease(String lockName) {
         return Optional.ofNullable(leases.get(lockName));

@@ -7,17 +7,26 @@ import io.quorate.config.RequestCounts;
 import java.util.function.Consumer;
 
 /**
- * Creates watchers of live configurations, to be declared as beans.
+ * Creates watchers of live configurations. Inject this bean, and declare each watcher as a bean of its own:
  *
- * <p>If the application has a {@code jakarta.validation.Validator}, a configuration that violates a constraint of its
- * class never becomes current. During a rollout, a watcher reports the {@link ConfigHealthCheck} of the application,
- * and its {@link RequestCounts}.
+ * <pre>
+ * &#64;Bean
+ * ConfigWatcher&lt;Pool&gt; pool(ConfigWatchers watchers) throws InterruptedException {
+ *     return watchers.watch("pool", Pool.class);
+ * }
+ * </pre>
+ *
+ * <p>If the application has a {@code jakarta.validation.Validator}, a watcher rejects any value that violates a
+ * constraint of the configuration class.
+ *
+ * <p>A <i>rollout</i> gives a change to a few instances first. So that the rollout can detect a harmful change, each
+ * watcher reports the application's {@link RequestCounts} and the result of the {@link ConfigHealthCheck}.
  */
 public interface ConfigWatchers {
 
     /**
-     * Watches a configuration that is a record, with the default settings. See {@link #watch(String, ConfigCodec,
-     * Consumer)}.
+     * Watches a configuration with the default settings, and binds its values to the given record class. See
+     * {@link #watch(String, ConfigCodec, Consumer)}.
      *
      * @throws InterruptedException if the thread is interrupted while it waits
      */
@@ -25,10 +34,11 @@ public interface ConfigWatchers {
 
     /**
      * Watches a configuration, and waits for its first valid value, so that {@link ConfigWatcher#current()} always has
-     * one. With {@code quorate.start=lazily} it does not wait, and a record has its defaults until the backend answers.
+     * a value to return. With {@code quorate.start=lazily} set, this method does not wait. A watcher of a record then
+     * returns the record's default values until the backend answers.
      *
      * @param name the name, as for {@link Quorate#watchConfig}
-     * @param customizer changes the settings, such as the last good file
+     * @param customizer changes the watcher's settings, such as the file that keeps the last valid configuration
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     <T> ConfigWatcher<T> watch(String name, ConfigCodec<T> codec, Consumer<ConfigWatcher.Builder<T>> customizer)

@@ -8,31 +8,47 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method of a bean under a {@linkplain io.quorate.Quorate#lock lock}, on the calling thread.
+ * Runs a bean method under a {@linkplain io.quorate.Quorate#lock lock}, so that one caller at a time runs it across all
+ * instances of your application. The method runs on the calling thread.
  *
- * <p>The lock surrounds the method's transaction. If the caller has begun a transaction, the lock lasts until that one
- * has ended. A transaction whose lock is lost rolls back with {@link io.quorate.OwnershipLostException}. On the
- * PostgreSQL backend, the server checks the lock inside the commit.
- *
- * <p>The lock does not change what JPA does. An entity may be stale if the caller has read it before the lock, or if it
- * comes from Hibernate's second-level cache. Refresh it inside the method, or give it a version.
- *
- * <p>A parameter of type {@link io.quorate.lease.LockLease} receives the lease, in place of the caller's argument.
- * {@link CurrentLease} also returns it. The lock is re-entrant for the same name on the same thread, also together with
- * {@link io.quorate.lease.Acquirable#run} and {@code asJavaLock}. When the outermost call returns, the lock is free.
- *
- * <p>If the backend does not answer, the call fails with a {@link io.quorate.QuorateException} other than
- * {@link LockBusyException}. An interrupt of the wait throws {@link InterruptedException} if the method declares it.
- * Otherwise the thread stays interrupted, and the call throws {@link IllegalStateException}.
- *
- * <p>A method that returns a {@code CompletableFuture}, a {@code CompletionStage} or a {@code Mono}, or that suspends,
- * runs as with {@link io.quorate.lease.Acquirable#callAsync}: the caller does not block, and the lock lasts until the
- * work has ended. A call inside the caller's transaction fails with {@link IllegalStateException}.
- *
- * <p>The application does not start if the lock could not cover the method, for example a final one.
+ * <pre>
+ * &#64;Locked("orders/#{#id}")
+ * &#64;Transactional
+ * void ship(long id) {
+ *     orders.markShipped(id);
+ * }
+ * </pre>
  *
  * <p>Call the method from another bean. As with {@code @Transactional}, a call on {@code this} ignores the annotation,
- * and takes no lock.
+ * and takes no lock. If Quorate cannot apply the lock to the method, for example because the method is final, the
+ * application fails at startup.
+ *
+ * <p>Quorate takes the lock before the method's transaction begins, and releases the lock after the transaction has
+ * ended. If the caller has already begun a transaction, the lock lasts until that transaction has ended. If the lock is
+ * lost, the transaction rolls back with {@link io.quorate.OwnershipLostException}. On the PostgreSQL backend, the
+ * database checks the lock inside the commit.
+ *
+ * <p>The lock does not refresh JPA entities. An entity may be stale if the caller read it before taking the lock, or if
+ * it comes from Hibernate's second-level cache. Refresh the entity inside the method, or give it a {@code @Version}
+ * field.
+ *
+ * <p>The <i>lease</i> represents your hold on the lock. To get it, use {@link CurrentLease}, or declare a parameter of
+ * type {@link io.quorate.lease.LockLease}. Quorate ignores what the caller passes for that parameter, and passes the
+ * lease instead.
+ *
+ * <p>The lock is re-entrant: the same thread can take it again with this annotation,
+ * {@link io.quorate.lease.Acquirable#run} or {@code asJavaLock}. The outermost call releases the lock.
+ *
+ * <p>If the lock is still taken after {@link #waitTime}, the call throws {@link LockBusyException} or runs the
+ * {@link #fallback}. If the backend does not answer, the call fails with a {@link io.quorate.QuorateException} that is
+ * not a {@code LockBusyException}. If the waiting thread is interrupted, the call throws {@link InterruptedException},
+ * provided that the method declares it. If the method does not declare it, the thread keeps its interrupt status, and
+ * the call throws {@link IllegalStateException}.
+ *
+ * <p>The method may return a {@code CompletableFuture}, a {@code CompletionStage} or a {@code Mono}, or be a Kotlin
+ * {@code suspend} function. As with {@link io.quorate.lease.Acquirable#callAsync}, the caller then does not block, and
+ * the lock lasts until the work has ended. Calling such a method inside a transaction fails with
+ * {@link IllegalStateException}.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -43,22 +59,24 @@ public @interface Locked {
      * Returns the name of the lock, such as {@code orders/#{#id}}. It may contain placeholders, and expressions that
      * refer to arguments ({@code #id}, {@code #p0}) and beans. A call throws {@link IllegalArgumentException} if an
      * expression yields null, an object without a {@code toString()} of its own, or several values such as a collection
-     * or an array. If the parameter's type shows several values, the application does not start.
+     * or an array. If the expression is a parameter that is declared as a collection or an array, the application
+     * already fails at startup.
      */
     String value();
 
     /**
-     * Returns how long a call waits for other holders, such as {@code 500ms}; with {@code 0s} it does not wait. A call
-     * gets a free lock however short the time is. May contain placeholders and expressions. The default is the client's
-     * session timeout plus 5 seconds, so that a call outlasts a holder that has crashed.
+     * Returns how long a call waits for other holders, such as {@code 500ms}; with {@code 0s} it does not wait. If the
+     * lock is free, the call gets it even with the shortest wait time. May contain placeholders and expressions. The
+     * default is the client's session timeout plus 5 seconds, so that a call waits long enough for the session of a
+     * crashed holder to expire.
      */
     String waitTime() default "";
 
     /**
-     * Returns the name of a method of the same bean that runs instead, without the lock, if the lock is busy. It has
-     * the same return type and the same parameters, but none for a lease. Its annotations, such as
-     * {@code @Transactional}, apply unless it is private or final. By default, the call throws
-     * {@link LockBusyException}.
+     * Returns the name of a fallback method in the same bean. If the lock is still taken after {@link #waitTime},
+     * Quorate calls the fallback method without the lock. The fallback method must have the same return type and
+     * parameters as the locked method, but no lease parameter. Its annotations, such as {@code @Transactional}, apply
+     * unless it is private or final. Without a fallback, the call throws {@link LockBusyException}.
      */
     String fallback() default "";
 }

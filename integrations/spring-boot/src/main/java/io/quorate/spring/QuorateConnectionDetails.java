@@ -4,7 +4,7 @@ import org.springframework.boot.autoconfigure.service.connection.ConnectionDetai
 
 /**
  * The backend to connect to. A bean of this type replaces the property {@code quorate.uri}, for example with the
- * address of a container of a test.
+ * address of a test container.
  */
 @FunctionalInterface
 public interface QuorateConnectionDetails extends ConnectionDetails {

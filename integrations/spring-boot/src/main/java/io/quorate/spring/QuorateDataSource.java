@@ -8,12 +8,15 @@ import java.lang.annotation.Target;
 import org.springframework.beans.factory.annotation.Qualifier;
 
 /**
- * Marks the {@link javax.sql.DataSource} bean in whose database Quorate keeps its tables. Without it, Quorate uses the
- * only or the primary data source. {@code quorate.uri} takes precedence over both.
+ * Marks the {@link javax.sql.DataSource} bean in whose database Quorate keeps its tables. Without this annotation,
+ * Quorate uses your application's data source, or the primary one if there are several. If you set {@code quorate.uri},
+ * Quorate connects to that URI instead.
  *
  * <p>Declare the bean with {@code @Bean(defaultCandidate = false)} if Spring Boot should still create the application's
- * own data source. Only transactions in the marked database are fenced, through whichever data source they run. So a
- * marked data source can bypass a busy pool or PgBouncer.
+ * own data source. You can use such a second data source to bypass a busy pool or PgBouncer.
+ *
+ * <p>PostgreSQL can refuse a commit from an instance that has lost its lock. This protection covers only transactions
+ * in the database of the marked data source. Your transactions may reach that database through any data source.
  */
 @Target({ElementType.FIELD, ElementType.METHOD, ElementType.PARAMETER, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)

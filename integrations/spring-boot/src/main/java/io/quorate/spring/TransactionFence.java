@@ -22,11 +22,19 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Protects the current Spring transaction with a lease: the transaction commits before the next holder gets the lease,
- * or not at all. See {@link PostgresFence}.
+ * Protects the current Spring transaction with a lease, such as your hold on a lock. The transaction commits before the
+ * next holder gets the lease, or not at all. See {@link PostgresFence}.
  *
- * <p>The starter has a bean of this type if the application has a data source and {@code quorate-backend-postgres}. On
- * the in-memory database of a test, only the client checks the lease. Thread-safe.
+ * <pre>{@code
+ * quorate.lock("billing").run(lease -> transactionTemplate.executeWithoutResult(status -> {
+ *     fence.protect(lease);
+ *     createInvoice();
+ * }));
+ * }</pre>
+ *
+ * <p>The starter provides a bean of this type if the application has a data source and
+ * {@code quorate-backend-postgres}. If a test uses an in-memory database, that database cannot check the lease, so only
+ * the Quorate client checks it. Thread-safe.
  */
 public final class TransactionFence {
 
@@ -39,7 +47,7 @@ public final class TransactionFence {
     private final DataSource dataSource;
 
     /**
-     * Creates a fence for the transactions on a data source. Declare one as a bean to use
+     * Creates a fence for the transactions on a data source. Declare your own fence as a bean if you want to use
      * {@link PostgresFence#withIdleTimeout}.
      */
     public TransactionFence(PostgresFence fence, DataSource dataSource) {
@@ -64,9 +72,11 @@ public final class TransactionFence {
      * Protects the transaction of the calling thread. Acquire the lease before the transaction begins, and release it
      * after the transaction has ended.
      *
-     * <p>If the lease ends later, the transaction is rolled back, and its commit throws {@link OwnershipLostException}.
-     * If the lease ends while the commit is under way, the commit throws one of Spring's exceptions instead, which
-     * {@link PostgresFence#isRefusal} recognizes. Above {@code READ COMMITTED}, that is a serialization failure.
+     * <p>If the lease ends between this call and the commit, Spring rolls the transaction back, and the attempt to
+     * commit throws {@link OwnershipLostException}. If the lease ends while the commit is under way, the commit throws
+     * one of Spring's exceptions instead. Use {@link PostgresFence#isRefusal} to recognize that exception. At an
+     * isolation level above {@code READ COMMITTED}, the commit fails with a serialization failure instead, which
+     * {@code isRefusal} does not recognize.
      *
      * @throws OwnershipLostException if the lease has ended
      * @throws IllegalStateException if the thread has no transaction on the data source, or a read-only one

@@ -27,12 +27,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes a configuration that is one JSON or YAML document, and encodes and decodes the value of an
- * {@link io.quorate.value.AtomicValue}. {@link JacksonCodec} and {@link Jackson3Codec} create one for their version of
- * Jackson.
+ * The base class of the codecs for JSON and YAML documents. Such a codec decodes a configuration, and can also encode
+ * and decode an {@link io.quorate.value.AtomicValue}. Use {@link JacksonCodec} with Jackson 2, and
+ * {@link Jackson3Codec} with Jackson 3.
  *
- * <p>A value is created in one of two ways. The <i>binder</i> applies Quorate's rules for records to the parsed values.
- * If it cannot handle the type or the user's settings, Jackson's <i>mapper</i> binds the document.
+ * <p>The codec creates your configuration object in one of two ways. Normally Jackson only parses the document, and
+ * Quorate's <i>binder</i> fills your record by the rules of {@link ConfigCodec#ofRecord}. If the binder does not
+ * support your type or your Jackson settings, Jackson's <i>mapper</i> creates the object.
  */
 public abstract class DocumentCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
 

@@ -31,9 +31,16 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.LogicalType;
 
 /**
- * Does with Jackson 3, whose packages begin with {@code tools.jackson}, what {@link JacksonCodec} does with Jackson 2:
- * decodes a configuration that is one JSON or YAML document, and encodes and decodes the value of an
- * {@link AtomicValue}. It refuses the same documents for the same reasons.
+ * Decodes a configuration that is one JSON or YAML document, using Jackson 3. Choose this class if your mapper's
+ * package begins with {@code tools.jackson}.
+ *
+ * <pre>{@code
+ * Jackson3Codec<Limits> codec = Jackson3Codec.of(new ObjectMapper(), Limits.class);
+ * ConfigWatcher<Limits> limits = ConfigWatcher.builder("shop/limits", codec).start(quorate);
+ * }</pre>
+ *
+ * <p>The codec can also encode and decode an {@link AtomicValue}. It follows the rules that {@link JacksonCodec}
+ * describes, and refuses the same documents for the same reasons.
  */
 public final class Jackson3Codec<T> extends DocumentCodec<T> {
 
@@ -67,10 +74,10 @@ public final class Jackson3Codec<T> extends DocumentCodec<T> {
     }
 
     /**
-     * Returns a codec of a type.
+     * Returns a codec for the given type.
      *
-     * @throws IllegalArgumentException if it is a Kotlin class, and the mapper lacks Jackson's module for Kotlin; or if
-     *     a {@code @DefaultValue} would be ignored
+     * @throws IllegalArgumentException if the type is a Kotlin class and the mapper lacks Jackson's Kotlin module; or
+     *     if the type has a {@code @DefaultValue} that would be ignored because the mapper creates the object
      */
     @SuppressWarnings("exports") // A caller that has a mapper reads its module.
     public static <T> Jackson3Codec<T> of(ObjectMapper mapper, Class<T> type) {

@@ -32,24 +32,38 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes a configuration that is one JSON document, or a YAML document with a mapper of Jackson's YAML module. Also
- * encodes and decodes the value of an {@link AtomicValue} as such a document. This class is for Jackson 2;
- * {@link Jackson3Codec} is for Jackson 3.
+ * Decodes a configuration that is one JSON or YAML document, using Jackson 2. For Jackson 3, use {@link Jackson3Codec}.
  *
- * <p>Jackson only parses the document of a record. The record then gets the same value or the same refusal as
- * {@linkplain ConfigCodec#ofRecord from keys}. A null is like a missing key that has no default. The codec refuses a
- * repeated key, a second document, and the aliases, merge keys and tags of YAML, which Jackson's parser does not apply.
- * A mapper on Jackson 3's {@code YAMLAnchorReplayingFactory} expands aliases, up to 4 million characters of keys and
- * values. A reason names the path, or the line and column, and never a value.
+ * <pre>{@code
+ * JacksonCodec<Limits> codec = JacksonCodec.of(new ObjectMapper(), Limits.class);
+ * ConfigWatcher<Limits> limits = ConfigWatcher.builder("shop/limits", codec).start(quorate);
+ * }</pre>
  *
- * <p>The mapper binds the whole document instead if keys cannot express the type, such as a Kotlin data class, or if
- * the type has annotations of Jackson, or if the mapper has settings for it, such as a naming strategy, a mix-in or a
- * deserializer. Jackson's names and formats then apply, each property of a record or constructor is required, and only
- * the first error is reported. A tag may name a subtype. A watcher ignores and reports unknown properties in each case.
+ * <p><b>Plain records.</b> Jackson only parses the document, and Quorate fills your record by the rules of
+ * {@link ConfigCodec#ofRecord}. The codec treats a null in the document like a missing key, except that it does not
+ * apply the component's default value. The codec refuses duplicate keys, and input that contains a second document. An
+ * error message locates the problem by property path or by line and column, and never contains a value.
  *
- * <p>The mapper always binds an atomic value. It decides about missing properties and nulls for primitives, so that a
- * release can read what an earlier one has stored. Unknown properties are still refused, because an update would drop
- * them.
+ * <p><b>Other types.</b> Your mapper creates the whole object in these cases:
+ *
+ * <ul>
+ *   <li>{@code ofRecord} does not support the type, such as a Kotlin data class.
+ *   <li>The type has Jackson annotations.
+ *   <li>The mapper has settings that affect the type, such as a naming strategy, a mix-in or a deserializer.
+ * </ul>
+ *
+ * <p>Jackson's property names and formats then apply. Every property of a record or constructor is required, and the
+ * codec reports only the first error. As with plain records, a watcher ignores and reports unknown properties.
+ *
+ * <p><b>Atomic values.</b> The codec can also encode and decode an {@link AtomicValue}, and always uses your mapper for
+ * that. The mapper's settings decide how to treat missing properties, and nulls for primitives. So if a new release of
+ * your application adds a property, your mapper can allow it to be missing from older values. The codec refuses unknown
+ * properties in an atomic value, because an update would drop them.
+ *
+ * <p><b>YAML.</b> Pass a mapper from Jackson's YAML module. The codec refuses YAML's aliases, merge keys and tags,
+ * because Jackson's parser does not apply them. The codec accepts them in only two cases. If your mapper creates the
+ * object, a tag may select a subtype. With Jackson 3, a mapper that uses {@code YAMLAnchorReplayingFactory} expands
+ * aliases, up to a total of 4 million characters of keys and values.
  */
 public final class JacksonCodec<T> extends DocumentCodec<T> {
 
@@ -83,10 +97,11 @@ public final class JacksonCodec<T> extends DocumentCodec<T> {
     }
 
     /**
-     * Returns a codec of a type. Later changes of the mapper have no effect.
+     * Returns a codec for the given type. Later changes to the mapper do not affect the codec.
      *
-     * @throws IllegalArgumentException if it is a Kotlin class, and the mapper lacks Jackson's module for Kotlin; or if
-     *     a {@code @DefaultValue} would be ignored, or the mapper has Jackson 2's {@code YAMLAnchorReplayingFactory}
+     * @throws IllegalArgumentException if the type is a Kotlin class and the mapper lacks Jackson's Kotlin module; if
+     *     the type has a {@code @DefaultValue} that would be ignored because the mapper creates the object; or if the
+     *     mapper uses Jackson 2's {@code YAMLAnchorReplayingFactory}
      */
     @SuppressWarnings("exports") // A caller that has a mapper reads its module.
     public static <T> JacksonCodec<T> of(ObjectMapper mapper, Class<T> type) {

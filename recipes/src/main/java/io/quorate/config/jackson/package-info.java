@@ -1,4 +1,7 @@
-/** Configurations that are JSON or YAML documents, through Jackson, which is an optional dependency. */
+/**
+ * Codecs for configurations and shared values that are JSON or YAML documents. They need Jackson, which is an optional
+ * dependency that you add yourself.
+ */
 @NullMarked
 package io.quorate.config.jackson;
 

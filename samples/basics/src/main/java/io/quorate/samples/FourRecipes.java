@@ -4,6 +4,7 @@ import io.quorate.Quorate;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.DefaultValue;
+import io.quorate.leader.LeaderLatch;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
@@ -11,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 public final class FourRecipes {
 
     private final CountDownLatch reportsSent = new CountDownLatch(1);
+    private int unsentInvoices = 1;
 
     public static void main(String[] args) throws Exception {
         String uri = args.length == 0 ? "embedded:" : args[0];
@@ -23,6 +25,7 @@ public final class FourRecipes {
         FourRecipes recipes = new FourRecipes();
         recipes.lock(quorate);
         recipes.leaderElection(quorate);
+        recipes.leaderLatch(quorate);
         recipes.liveConfiguration(quorate);
         recipes.circuitBreaker(quorate);
     }
@@ -41,6 +44,16 @@ public final class FourRecipes {
 
         // The task runs on another thread, and closing the client would stop it.
         reportsSent.await();
+    }
+
+    private void leaderLatch(Quorate quorate) throws InterruptedException {
+        try (LeaderLatch latch = quorate.leaderLatch("billing")) {
+            latch.start();
+            latch.await(); // Blocks until this instance is the leader.
+            while (latch.hasLeadership() && unsentInvoices > 0) {
+                sendNextInvoice();
+            }
+        }
     }
 
     private void liveConfiguration(Quorate quorate) throws InterruptedException {
@@ -68,6 +81,11 @@ public final class FourRecipes {
     private void sendReports() {
         System.out.println("The leader sent the reports");
         reportsSent.countDown();
+    }
+
+    private void sendNextInvoice() {
+        System.out.println("The leader sent an invoice");
+        unsentInvoices--;
     }
 
     private static String chargeOrder(int order) {

@@ -14,6 +14,7 @@ final class ReadmeProgramsTest {
     private static final List<String> OUTPUT = List.of(
             "Shipped order 42",
             "The leader sent the reports",
+            "The leader sent an invoice",
             "The pool size was 8, and is now 16",
             "The bank charged order 42");
 

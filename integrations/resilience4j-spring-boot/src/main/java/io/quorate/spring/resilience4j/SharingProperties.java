@@ -4,7 +4,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties that Resilience4j lacks.
+ * Quorate's own properties for the Resilience4j integration.
  *
  * @param enabled Whether all instances share the circuit breakers of Resilience4j.
  */

@@ -13,8 +13,9 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 
 /**
- * Processes {@link Locked}, {@link LeaderOnly} and {@link ClusterScheduled}. It also applies if Quorate is switched
- * off, and the startup then fails if methods would run unguarded, or if a required import would be ignored.
+ * Processes {@link Locked}, {@link LeaderOnly} and {@link ClusterScheduled}. This configuration also applies with
+ * {@code quorate.enabled=false}. Startup then fails if an annotated method would run without Quorate's protection, or
+ * if a required {@code quorate:} import would be ignored.
  */
 @AutoConfiguration
 @Import({AnnotationConfiguration.class, BusyLockStatus.class})

@@ -26,8 +26,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
 /**
- * Creates the beans of Quorate from the properties that begin with {@code quorate}. A bean of the application replaces
- * the backend or the client.
+ * Creates the beans of Quorate from the properties that begin with {@code quorate}. If you declare your own
+ * {@code Backend} or {@code Quorate} bean, the starter uses that bean instead.
  */
 @AutoConfiguration(
         before = ApplicationAvailabilityAutoConfiguration.class,

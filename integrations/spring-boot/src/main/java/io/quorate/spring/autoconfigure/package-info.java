@@ -1,4 +1,7 @@
-/** The entry points for Spring Boot. An application names them only to exclude them, or to import them in a test. */
+/**
+ * The auto-configuration classes that Spring Boot loads. You refer to these classes only to exclude them, or to import
+ * them in a test.
+ */
 @NullMarked
 package io.quorate.spring.autoconfigure;
 

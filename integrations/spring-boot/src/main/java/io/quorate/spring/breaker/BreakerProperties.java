@@ -24,8 +24,10 @@ import org.springframework.core.env.Environment;
 /**
  * The properties of circuit breakers. Binding fails if a value is out of range.
  *
- * @param defaults Options of all breakers to which the code gives no options of their own.
- * @param instances Options by the name of a breaker, which take precedence over the defaults and the code.
+ * @param defaults Default options of the breakers. If your code passes options for a breaker, they replace these
+ *     defaults completely.
+ * @param instances Options of individual breakers, by name. Each option overrides both the default and the value in
+ *     your code, except that ignore-exceptions adds to the exceptions that are already ignored.
  */
 @ConfigurationProperties(prefix = BreakerProperties.PREFIX, ignoreUnknownFields = false)
 record BreakerProperties(
@@ -82,17 +84,22 @@ record BreakerProperties(
      *
      * @param enabled Whether the breaker counts and rejects calls. By default it does.
      * @param failureRateThreshold Percentage of failed calls at which the breaker opens. 50 by default.
-     * @param consecutiveFailureThreshold Failures in a row at which the breaker opens, or 0 for never. 0 by default.
-     * @param minimumNumberOfCalls Calls in the window before the breaker may open. 20 by default.
-     * @param slidingWindowType Whether the size of the window is in calls or in seconds. In calls by default.
-     * @param slidingWindowSize Latest calls or seconds that each instance judges. 100 by default.
+     * @param consecutiveFailureThreshold Number of failures in a row at which the breaker opens, or 0 for never. 0 by
+     *     default.
+     * @param minimumNumberOfCalls Number of calls that the breaker must count before a percentage of failed or slow
+     *     calls can open it. 20 by default.
+     * @param slidingWindowType Whether the size of the sliding window is in calls or in seconds. In calls by default.
+     * @param slidingWindowSize Size of the sliding window, in calls or seconds. Each instance computes its percentages
+     *     from the calls in this window. 100 by default.
      * @param slowCallDurationThreshold Time after which a call counts as slow. By default no call does.
      * @param slowCallRateThreshold Percentage of slow calls at which the breaker opens. 50 by default.
-     * @param waitDurationInOpenState Time before each trial. 5 seconds by default.
-     * @param permittedNumberOfCallsInHalfOpenState Most calls in one trial. 10 by default.
-     * @param trialTimeout Time for which the breaker waits for a trial call. 3 seconds by default.
+     * @param waitDurationInOpenState How long the breaker stays open before it permits trial calls. 5 seconds by
+     *     default.
+     * @param permittedNumberOfCallsInHalfOpenState Maximum number of trial calls while the breaker is half open. 10 by
+     *     default.
+     * @param trialTimeout Time after which an unfinished trial call counts as a failure. 3 seconds by default.
      * @param recordExceptions Exceptions that count as failures, with their subclasses. By default all do.
-     * @param ignoreExceptions Exceptions that do not count at all.
+     * @param ignoreExceptions Exceptions that count neither as failures nor as successes.
      */
     record Options(
             @Nullable Boolean enabled,

@@ -15,7 +15,7 @@ import org.springframework.core.env.Environment;
 
 /**
  * Applies the properties below {@code quorate.breakers} to {@link Quorate#circuitBreaker}. With Spring Cloud Context,
- * the breakers follow a refresh.
+ * the breakers use the new values after a refresh of the properties.
  */
 @AutoConfiguration(after = QuorateAutoConfiguration.class)
 @ConditionalOnProperty(name = "quorate.enabled", matchIfMissing = true)

@@ -1,4 +1,4 @@
-/** Circuit breakers that properties configure. */
+/** Configures circuit breakers from Spring properties. */
 @NullMarked
 package io.quorate.spring.breaker;
 

@@ -10,15 +10,17 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties of service discovery. Binding fails if a value cannot be registered.
+ * The properties of service discovery. Binding fails if a value is not valid for a service registration.
  *
  * @param enabled Whether Spring Cloud finds and registers services through Quorate.
- * @param serviceName Service in which this instance registers. By default spring.application.name.
+ * @param serviceName Service name under which this instance registers. By default spring.application.name.
  * @param host Host at which callers reach this instance. By default server.address, or else an address of this machine.
  * @param port Port at which callers reach this instance. By default the port on which the web server listens.
  * @param secure Whether callers use HTTPS. By default they do if server.ssl is configured.
- * @param metadata Texts that callers can read. Load balancers use the entries "zone" and "weight".
- * @param drainTime Time that callers have to notice a shutdown before the web server refuses requests.
+ * @param metadata Keys and values that describe this instance to its callers. Load balancers use the entries "zone" and
+ *     "weight".
+ * @param drainTime How long the web server still accepts requests at shutdown, so that callers can notice that this
+ *     instance is leaving.
  */
 @ConfigurationProperties(prefix = "quorate.discovery", ignoreUnknownFields = false)
 record DiscoveryProperties(

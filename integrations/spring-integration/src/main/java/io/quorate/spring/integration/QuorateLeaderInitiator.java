@@ -20,16 +20,26 @@ import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 
 /**
- * Elects one instance of an application for a role of Spring Integration, and starts the endpoints of that role there.
+ * Elects one instance of your application as the leader of a Spring Integration role. The endpoints of that role start
+ * on the elected instance.
  *
- * <p>Declare it as a bean. The application context starts and stops it, and receives an {@link OnGrantedEvent} and an
- * {@link OnRevokedEvent} for each term. A thread of its own publishes the events and calls the candidate. The leader
- * gives up its role while its term is still proven, so that no two instances lead at the same time.
+ * <pre>
+ * &#64;Bean
+ * QuorateLeaderInitiator leaderInitiator(Quorate quorate) {
+ *     return new QuorateLeaderInitiator(quorate, new DefaultCandidate(UUID.randomUUID().toString(), "reports"));
+ * }
+ * </pre>
  *
- * <p>If the candidate or a listener fails, the election logs the failure and hands over to another instance. This one
- * takes part again after a delay.
+ * <p>The application context starts and stops this bean. The bean publishes an {@link OnGrantedEvent} when this
+ * instance becomes the leader, and an {@link OnRevokedEvent} when it stops being the leader. It publishes the events
+ * and calls your {@code Candidate} on a separate thread. A disconnected leader gives up its role before its session can
+ * expire, so that no two instances lead at the same time.
  *
- * <p>At shutdown, it stops before the web server does, and therefore hands over while requests still end.
+ * <p>If the candidate or a listener fails, the election logs the failure and hands over to another instance. This
+ * instance rejoins the election after a delay.
+ *
+ * <p>At shutdown, this bean stops before the web server. Another instance can therefore take over while the last web
+ * requests are still running.
  */
 public final class QuorateLeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
 
@@ -44,8 +54,8 @@ public final class QuorateLeaderInitiator implements SmartLifecycle, Application
     /**
      * Creates an initiator that has not started.
      *
-     * @param candidate its role is the name of the leadership in Quorate, for example for {@link Quorate#watchLeader}.
-     *     Use a {@code DefaultCandidate} if you only need the events
+     * @param candidate the candidate. Its role becomes the name of the election, so you can pass the role to
+     *     {@link Quorate#watchLeader}. Use a {@code DefaultCandidate} if you only need the events
      */
     public QuorateLeaderInitiator(Quorate quorate, Candidate candidate) {
         this.quorate = requireNonNull(quorate, "quorate");
@@ -68,7 +78,10 @@ public final class QuorateLeaderInitiator implements SmartLifecycle, Application
         }
     }
 
-    /** Gives up the role, waits until the candidate and the listeners know, and hands over. */
+    /**
+     * Gives up the role, waits until the candidate and the listeners have been notified, and hands over to another
+     * instance.
+     */
     @Override
     public void stop() {
         LeaderElection current = election.getAndSet(null);
@@ -88,8 +101,9 @@ public final class QuorateLeaderInitiator implements SmartLifecycle, Application
     }
 
     /**
-     * Returns a view of this instance's role that follows all its terms, so you may keep it. It does not lead before
-     * the start or after the stop. Any thread may call its methods, which never wait.
+     * Returns a context that reports whether this instance is currently the leader. You may keep the context, because
+     * it stays up to date when the leader changes. Its {@code isLeader()} returns false before {@link #start()} and
+     * after {@link #stop()}. Any thread may call its methods, which never block.
      */
     public Context getContext() {
         return new Context() {

@@ -16,18 +16,30 @@ import java.util.function.Function;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * The locks of Spring Integration in Quorate. An application needs one.
+ * Provides Quorate's locks as a Spring Integration {@code LockRegistry}. One registry is enough for an application.
  *
- * <p>{@link #obtain} returns the same object for a key as long as the application refers to it. The client knows which
- * thread holds a lock, so the registry forgets all other objects.
+ * <pre>{@code
+ * Lock lock = new QuorateLockRegistry(quorate).obtain("order-42");
+ * lock.lock();
+ * try {
+ *     shipOrder(42);
+ * } finally {
+ *     lock.unlock();
+ * }
+ * }</pre>
  *
- * <p>The locks are re-entrant, belong to a thread and have no conditions. If the backend does not answer,
- * {@code tryLock} throws {@link io.quorate.TimeoutExceededException}, at most one operation timeout after its time
- * limit. Once the session of the client has ended, an acquisition fails with {@link BackendUnavailableException} as
- * long as the backend cannot be reached. {@code unlock} throws {@link OwnershipLostException} if the lock was lost in
- * the meantime: another instance may have worked at the same time.
+ * <p>{@link #obtain} returns the same object for a key as long as your application keeps a reference to that object.
+ * After that, the registry drops the object. Dropping it does not release a held lock, because the {@code Quorate}
+ * client tracks which thread holds each lock.
  *
- * <p>Thread-safe. The client remains the caller's to close.
+ * <p>The locks are re-entrant, belong to a thread and do not support {@code newCondition()}. If the backend does not
+ * answer, {@code tryLock} throws {@link io.quorate.TimeoutExceededException}. The call then lasts at most the time that
+ * you passed plus the client's operation timeout. If the client's session has ended and the backend is still
+ * unreachable, an attempt to lock throws {@link BackendUnavailableException}. {@code unlock} throws
+ * {@link OwnershipLostException} if the lock was lost before you unlocked it. In that case, another instance may have
+ * taken the lock while your code was still running.
+ *
+ * <p>Thread-safe. The registry does not close the client.
  */
 public final class QuorateLockRegistry implements LockRegistry<Lock> {
 
@@ -51,8 +63,8 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
     }
 
     /**
-     * Creates a registry with other names. Use it if the text of your keys differs between instances, or if other code
-     * takes the same locks through {@link Quorate#lock}.
+     * Creates a registry that names the locks with your function. Use it if the {@code toString()} of your keys differs
+     * between instances, or if other code takes the same locks through {@link Quorate#lock}.
      *
      * @param names returns the name of the lock for a key, the same in all instances. Keys with the same name share a
      *     lock
@@ -63,7 +75,7 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
     }
 
     /**
-     * Returns the lock for a key. Does not ask the backend.
+     * Returns the lock for a key. Does not contact the backend.
      *
      * @throws InvalidKeyException if the name of the lock is empty
      */

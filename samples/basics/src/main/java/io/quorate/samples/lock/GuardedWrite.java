@@ -16,7 +16,7 @@ public final class GuardedWrite {
                 // The backend refuses this write if another client holds the lock by then.
                 quorate.commit(Commit.builder()
                         .guard(lease.guard())
-                        .createOwned(Key.of("/shipping/42"), Bytes.utf8("packed"))
+                        .create(Key.of("/shipping").child("order-42-" + lease.token()), Bytes.utf8("packed"))
                         .build());
                 System.out.println("Packed order 42 under token " + lease.token());
             });

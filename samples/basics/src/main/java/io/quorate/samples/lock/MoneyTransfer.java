@@ -16,10 +16,11 @@ public final class MoneyTransfer {
         List<String> accounts = List.of("account/ana", "account/ben");
         try (Quorate quorate = Quorate.open(uri);
                 LockLease lease = quorate.multiLock(accounts).acquire(Duration.ofSeconds(5))) {
+            Key booking = Key.of("/transfers").child("transfer-" + lease.token());
             // The backend refuses this write unless the client still holds both locks.
             quorate.commit(Commit.builder()
                     .guard(lease.guard())
-                    .createOwned(Key.of("/transfers/1"), Bytes.utf8("30 from ana to ben"))
+                    .create(booking, Bytes.utf8("30 from ana to ben"))
                     .build());
             System.out.println("Booked under the locks " + accounts);
         }

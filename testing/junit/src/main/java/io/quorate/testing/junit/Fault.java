@@ -3,9 +3,16 @@ package io.quorate.testing.junit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A fault that lasts until it is healed. {@link Faults} returns it.
+ * A failure that a test has injected with {@link Faults}. The fault lasts until you <i>heal</i> it, by calling
+ * {@link #heal()} or by closing it:
  *
- * <p>The remaining faults are healed at the end of a test. Thread-safe.
+ * <pre>{@code
+ * try (Fault outage = faults.cut(client)) {
+ *     // The client cannot reach the backend here.
+ * }
+ * }</pre>
+ *
+ * <p>Faults that you do not heal are healed at the end of the test. This class is thread-safe.
  */
 public final class Fault implements AutoCloseable {
 
@@ -21,10 +28,13 @@ public final class Fault implements AutoCloseable {
     /**
      * Ends the fault. Only the first call has an effect.
      *
-     * <p>Returns when the running members serve, and the clients that are neither paused nor cut have caught up: each
-     * is connected again, or knows that its session has expired. The members get 10 seconds for that. While a fault of
-     * the network between members remains, or no majority is healthy, it waits for neither. {@link Faults} names the
-     * other limits of the wait.
+     * <p>This method waits up to 10 seconds for the running members to serve clients again. It also waits until each
+     * client has reconnected or knows that its session has expired, except for clients that are still paused or cut
+     * off.
+     *
+     * <p>This method does not wait for members or clients while another network fault between members is active, or
+     * while half or more of the members are unhealthy. See {@link Faults} for the other cases in which it stops
+     * waiting.
      */
     public void heal() {
         if (healed.compareAndSet(false, true)) {

@@ -22,30 +22,41 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects faults into the ensemble of a test.
+ * Injects failures into a test, such as a lost connection or an expired session. To get an instance, declare a
+ * parameter of this type in a {@link QuorateTest} class.
  *
- * <p>A method returns when the clients see the direct consequences of the fault, so a test can assert them at once.
- * These are the ones that the method names, and need no timeout to pass. It also waits for the resulting callbacks of
- * the extension's clients, and of each client that a fault has named. It does not wait for a paused client, for tasks
- * and other threads of the application, or for ZooKeeper clients. It gives up a callback that blocks after 1 second,
- * and a silent session after 5 seconds, with a warning. A callback may inject a fault.
+ * <pre>{@code
+ * try (LockLease lease = client.lock("report").acquire()) {
+ *     faults.expire(client);
+ *     assertFalse(lease.isHeld());
+ * }
+ * }</pre>
  *
- * <p>Most methods return a handle that {@linkplain Fault#heal() heals} the fault. The remaining faults are healed at
- * the end of the test. Several faults may exist at the same time, and their effects add up. The report of a failed test
- * lists all faults with their times.
+ * <p>Most methods return a {@link Fault}, which you can {@linkplain Fault#heal() heal} to end the failure. The
+ * remaining faults are healed at the end of the test. Several faults may exist at the same time, and their effects add
+ * up. The report of a failed test lists all faults with their times.
  *
- * <p>Members have ids from 1 on. A client is a {@link Quorate} from the extension, or one that the test has opened on a
- * {@linkplain EmbeddedEnsemble#backend() backend} of the ensemble. All clients share the process and reach all members.
- * Only {@link #cut}, {@link #pause(Quorate)} and {@link #loseReplyAfterCommit(Quorate)} affect their connections.
+ * <p>The test's backend is an <i>ensemble</i> of <i>members</i>, which each store a copy of the state. Member ids begin
+ * with 1. A <i>client</i> is a {@link Quorate} parameter of the test, or a {@code Quorate} that the test has opened on
+ * a {@linkplain EmbeddedEnsemble#backend() backend} of the ensemble. All clients run in the test's process and can
+ * reach all members. Only {@link #cut}, {@link #pause(Quorate)} and {@link #loseReplyAfterCommit(Quorate)} affect their
+ * connections. To inject a fault into a ZooKeeper client that uses the {@link io.quorate.embedded.ZooKeeperPort}, pass
+ * that client's session id, such as {@code zooKeeper.getSessionId()}.
  *
- * <p>A client of the {@link io.quorate.embedded.ZooKeeperPort} is named by its session id, such as
- * {@code zooKeeper.getSessionId()}.
+ * <p>Each method waits for the direct effects that its documentation names, so you can assert them at once. It does not
+ * wait for effects that follow only after a timeout. The method also waits until the clients have run the callbacks
+ * that the fault triggers. If you have opened a client yourself, this applies only once you have passed that client to
+ * a method of this class. A callback may itself inject a fault.
  *
- * <p>On PostgreSQL, only the methods that take a {@link Quorate} work. The others throw
- * {@link UnsupportedOperationException}.
+ * <p>No method waits for a paused client, for your application's tasks and threads, or for ZooKeeper clients. If a
+ * callback blocks for 1 second, or a session does not answer for 5 seconds, the method logs a warning and stops
+ * waiting.
  *
- * <p>A method throws {@link IllegalArgumentException}, and has no effect, if the member or the client does not exist.
- * Thread-safe.
+ * <p>If the test runs on PostgreSQL, you can inject faults only with the methods that have a {@link Quorate} parameter.
+ * The methods for other faults throw {@link UnsupportedOperationException}.
+ *
+ * <p>If the member or the client does not exist, a method throws {@link IllegalArgumentException} and has no effect.
+ * This class is thread-safe.
  */
 public final class Faults {
 
@@ -144,10 +155,10 @@ public final class Faults {
     // ---- crashes
 
     /**
-     * Stops the leader like a crash of its process. If there is no leader, waits for one. Returns as {@link #kill}
-     * does, without waiting for the election of a new one.
+     * Stops the member that leads the ensemble, as if its process had crashed. If there is no leader, waits for one.
+     * This method waits for the same effects as {@link #kill}, but not for the election of a new leader.
      *
-     * @return starts the member again when it is healed; the member then copies the missing data
+     * @return the fault. Healing it restarts the member, which then copies the missing data
      * @throws AssertionError if no leader is established within 30 seconds
      */
     public Fault killLeader() {
@@ -155,10 +166,10 @@ public final class Faults {
     }
 
     /**
-     * Stops a member like a crash of its process. Its durable data remains. Returns when it has stopped, and its
-     * clients have noticed the loss of their connections. They may have new ones already.
+     * Stops a member as if its process had crashed. Its durable data remains. Returns when the member has stopped, and
+     * its clients have noticed the loss of their connections. The clients may already have reconnected.
      *
-     * @return starts the member again when it is healed; the member then copies the missing data
+     * @return the fault. Healing it restarts the member, which then copies the missing data
      */
     public Fault kill(int member) {
         checkMember(member);
@@ -173,8 +184,8 @@ public final class Faults {
     }
 
     /**
-     * Starts a member that has crashed or failed. If it is running, {@linkplain #kill kills} it first. Returns as
-     * {@link Fault#heal()} does.
+     * Starts a member that has crashed or failed. If the member is running, this method {@linkplain #kill kills} it
+     * first. Waits for the recovery in the same way as {@link Fault#heal()}.
      */
     public void restart(int member) {
         checkMember(member);
@@ -195,9 +206,10 @@ public final class Faults {
     // ---- the network between members
 
     /**
-     * Divides the members into groups that cannot communicate. As after an unplugged cable, the connections are silent,
-     * but stay open. Messages arrive after the partition is healed, unless their connection was closed in the meantime.
-     * Returns when no more messages pass. Members and clients notice that only after a timeout.
+     * Divides the members into groups that cannot communicate. The connections between the groups stay open but deliver
+     * nothing, as if a cable were unplugged. Messages arrive after the partition is healed, unless their connection was
+     * closed in the meantime. This method returns as soon as the partition is in effect. Members and clients notice the
+     * partition only after a timeout.
      *
      * @param groups ids of members, each at most once; the remaining members form one more group
      */
@@ -236,8 +248,8 @@ public final class Faults {
     }
 
     /**
-     * Loses all messages from one member to another, but not those in the other direction. Otherwise like
-     * {@link #partition}.
+     * Drops all messages from one member to another, but not those in the other direction. In all other respects, this
+     * method behaves like {@link #partition}.
      */
     public Fault cutOneWay(int from, int to) {
         checkMember(from);
@@ -256,7 +268,7 @@ public final class Faults {
     /**
      * Delays all messages between members from now on, and preserves their order on each connection.
      *
-     * @param by not negative; simultaneous delays add up
+     * @param by the delay, which must not be negative. Simultaneous delays add up
      */
     public Fault delay(Duration by) {
         List<int[]> ways = new ArrayList<>();
@@ -273,7 +285,7 @@ public final class Faults {
     /**
      * Delays the messages from one member to another, and preserves their order on each connection.
      *
-     * @param by not negative; simultaneous delays add up
+     * @param by the delay, which must not be negative. Simultaneous delays add up
      */
     public Fault delay(int from, int to, Duration by) {
         checkMember(from);
@@ -300,9 +312,11 @@ public final class Faults {
     // ---- pauses
 
     /**
-     * Suspends a member, like a long garbage collection. It processes and sends nothing, while time continues.
-     * Afterwards it processes the waiting messages. Returns when it is suspended. Its sessions move to other members at
-     * once or after a timeout.
+     * Suspends a member, like a long garbage collection. The member processes and sends nothing, but its clocks keep
+     * running. When you heal the fault, the member processes the waiting messages.
+     *
+     * <p>This method returns as soon as the member is suspended. The member's clients move to other members when their
+     * heartbeats time out, or earlier if the other members elect a new leader.
      */
     public Fault pause(int member) {
         checkMember(member);
@@ -313,10 +327,13 @@ public final class Faults {
     }
 
     /**
-     * Suspends a client, like a long garbage collection. It sends and receives nothing, and runs no callbacks or
-     * timers, while time continues. Afterwards it catches up. This does not stop the test's own threads: calls that
-     * need no message, such as {@code isHeld()}, return what the client's code would see after the pause. Returns when
-     * no more messages pass. The client keeps its session and its locks until the session times out.
+     * Suspends a client, like a long garbage collection. The client sends and receives nothing, and runs no callbacks
+     * or timers, but its clocks keep running. It keeps its session and its locks until the session times out. When you
+     * heal the fault, the client catches up.
+     *
+     * <p>This method returns as soon as the client's messages are blocked. The test's own threads keep running, and can
+     * call methods that do not contact the backend, such as {@code isHeld()}. The result is what your application would
+     * see if it woke from the pause at that moment.
      */
     public Fault pause(Quorate client) {
         if (store != null) {
@@ -343,12 +360,15 @@ public final class Faults {
     // ---- clients and their sessions
 
     /**
-     * Ends the session of a client at once, as an operator might. Returns when its leases are not held, its terms are
-     * over, the next candidates lead, and the next waiters have its locks. There is nothing to heal: the next operation
-     * of the client opens a new session. So a candidate without a rival soon leads again, in a new term.
+     * Ends the session of a client at once, as an operator might. When this method returns, the client has lost its
+     * locks and leaderships, and the next waiters and candidates have taken over.
      *
-     * <p>To test a holder that does not know yet, {@linkplain #pause(Quorate) pause} it first. Its leases then claim to
-     * be held while another client has the lock, until you heal the pause or their deadlines pass.
+     * <p>There is nothing to heal, because the client's next operation opens a new session. So if the client is the
+     * only candidate in an election, it is soon elected again.
+     *
+     * <p>To test a holder that has not noticed the loss yet, {@linkplain #pause(Quorate) pause} the client first. Its
+     * lease's {@code isHeld()} then still returns true, even if another client has the lock. That lasts until you heal
+     * the pause or the lease times out.
      *
      * @throws IllegalStateException if the client gets no session within 10 seconds
      */
@@ -371,8 +391,8 @@ public final class Faults {
     }
 
     /**
-     * Closes the connections of a client, and prevents new ones until the fault is healed. If that takes longer than
-     * the session timeout, the session ends. Returns when the client knows that its session is suspended.
+     * Closes the connections of a client, and prevents new ones until the fault is healed. If the fault lasts longer
+     * than the session timeout, the session ends. Returns when the client has noticed that it is disconnected.
      */
     public Fault cut(Quorate client) {
         if (store != null) {
@@ -388,9 +408,9 @@ public final class Faults {
 
     /**
      * Commits the next write of a client, and then closes the connection before the answer arrives. The client connects
-     * again and asks for the result. Nothing is visible before that write.
+     * again and asks for the result. The fault has no effect before that write.
      *
-     * @return cancels the fault when it is healed, unless an answer was already lost
+     * @return the fault. If you heal it before the client's next write, no answer is lost
      */
     public Fault loseReplyAfterCommit(Quorate client) {
         if (store != null) {
@@ -486,10 +506,10 @@ public final class Faults {
     // ---- disks
 
     /**
-     * Lets the next fsync of a member fail. The member then halts, because the content of its disk is unknown. The
-     * others continue. Nothing is visible before that fsync.
+     * Makes the next fsync of a member fail. The member then halts, because the content of its disk is unknown. The
+     * others continue. The fault has no effect before that fsync.
      *
-     * @return repairs the disk when it is healed, and restarts the member if it has halted
+     * @return the fault. Healing it repairs the disk, and restarts the member if it has halted
      */
     public Fault failFsync(int member) {
         checkMember(member);
@@ -501,12 +521,12 @@ public final class Faults {
     }
 
     /**
-     * Fills the disk of a member up to its reserve. If enough other members have space, the member stands aside, and a
-     * leader hands over first. Otherwise, writes that need space fail with
-     * {@link io.quorate.BackendUnavailableException} until there is space again. The member notices the full disk at
-     * its next check or write.
+     * Fills the disk of a member except for the space that the member has reserved. If enough other members have space,
+     * the member stops taking part in the ensemble. If it is the leader, it hands over first. If too few members have
+     * space, writes that need space fail with {@link io.quorate.BackendUnavailableException} until there is space
+     * again. The member notices the full disk at its next check or write.
      *
-     * @return frees the space when it is healed; the member then takes part again
+     * @return the fault. Healing it frees the space, and the member takes part again
      */
     public Fault fillDisk(int member) {
         checkMember(member);
@@ -517,11 +537,11 @@ public final class Faults {
     // ---- clocks
 
     /**
-     * Changes the clocks of a member. A jump forward affects its wall clock and the clock that measures silence. A jump
-     * back, like the correction of a clock, affects only its wall clock.
+     * Changes the clocks of a member. A jump forward affects its wall clock and the clock that measures its timeouts. A
+     * jump back, like the correction of a clock, affects only its wall clock.
      *
-     * @param ahead negative for a jump back
-     * @return corrects the wall clock when it is healed; the elapsed time keeps the jump
+     * @param ahead how far the clocks jump forward; negative for a jump back
+     * @return the fault. Healing it corrects the wall clock, but does not turn back the clock that measures timeouts
      */
     public Fault skewClock(int member, Duration ahead) {
         checkMember(member);
@@ -532,12 +552,13 @@ public final class Faults {
     }
 
     /**
-     * Changes the clocks of the process in which all clients run. A jump forward counts as elapsed time, as after a
-     * suspended machine. So a lease whose deadline has passed is lost until a renewal proves it again. A jump back has
-     * no effect on the clients. Returns when the clients have run the timers that are due.
+     * Makes the clocks of all clients jump. The clients treat a jump forward as elapsed time, as if their machine had
+     * woken from sleep. If the clocks jump past the time at which a lease expires, the client loses that lease, unless
+     * the client renews its session first. To rule out that renewal, {@linkplain #cut(Quorate) cut} the client before
+     * the jump. A jump back has no effect on the clients. Returns when the clients have run the timers that are due.
      *
-     * @param ahead negative for a jump back
-     * @return corrects the wall clock when it is healed; the elapsed time keeps the jump
+     * @param ahead how far the clocks jump forward; negative for a jump back
+     * @return the fault. Healing it corrects the wall clock, but does not turn back the clock that measures timeouts
      */
     public Fault skewClock(Duration ahead) {
         return skew(
@@ -557,7 +578,7 @@ public final class Faults {
 
     // ---- all faults
 
-    /** Heals all remaining faults, the latest first. Returns as {@link Fault#heal()} does. */
+    /** Heals all remaining faults, the latest first. Waits for the recovery in the same way as {@link Fault#heal()}. */
     public void heal() {
         RuntimeException failure = null;
         for (Fault fault = active.pollLast(); fault != null; fault = active.pollLast()) {
@@ -577,7 +598,7 @@ public final class Faults {
         }
     }
 
-    /** Returns all faults and their ends since the beginning of the test, one line each, with times. */
+    /** Returns one timestamped line for each fault that this test has injected or healed. */
     public List<String> history() {
         return history.lines();
     }

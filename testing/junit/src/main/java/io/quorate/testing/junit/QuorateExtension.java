@@ -25,32 +25,40 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Provides tests with an ensemble, clients and faults.
+ * Gives each JUnit test an in-memory backend (an <i>ensemble</i>), clients of that backend, and {@link Faults}.
  *
- * <p>Register it with {@link QuorateTest} or in a field. Each test gets its own ensemble, so it begins with an empty
- * state, all members running, and no faults. Tests may run in parallel.
+ * <pre>
+ * &#64;RegisterExtension
+ * static final QuorateExtension QUORATE = QuorateExtension.inMemory(3)
+ *         .withOptions(builder -&gt; builder.sessionTimeout(Duration.ofSeconds(1)));
+ * </pre>
  *
- * <p>Tests, their {@code @BeforeEach} and {@code @AfterEach} methods, and constructors that run for each test may have
- * parameters of these types:
+ * <p>Register the extension in a field, as above, or annotate the class with {@link QuorateTest}. Each test gets its
+ * own ensemble, so it begins with an empty state, all members running, and no faults. Tests may run in parallel.
+ *
+ * <p>You can declare the following parameters in a test method, in a {@code @BeforeEach} or {@code @AfterEach} method,
+ * and in a constructor that runs for each test:
  *
  * <ul>
  *   <li>{@link EmbeddedEnsemble}: the running ensemble. Do not close it.
  *   <li>{@link Quorate}: a client with its own session. The extension closes it after the test. Within one test,
- *       parameters with the same name get the same client. Names need the compiler option {@code -parameters}. Without
- *       it, only one method or constructor of a test may take clients.
+ *       parameters with the same name get the same client. The extension sees the names only if you compile with
+ *       {@code -parameters}. Without that option, only one method or constructor of a test may take clients.
  *   <li>{@link ZooKeeperPort}: lets ZooKeeper clients use the ensemble. Pass them its
  *       {@linkplain ZooKeeperPort#connectString() connect string}, and close them in the test. Do not close the port.
- *   <li>{@link Faults}: the faults of the ensemble. The extension heals the remaining ones after the test.
+ *   <li>{@link Faults}: injects failures. After the test, the extension ends all failures that are still active.
  * </ul>
  *
  * <p>A client keeps state in its memory, such as an open breaker, and must not outlast its test. The extension
  * therefore refuses these parameters in code that serves several tests: {@code @BeforeAll} and {@code @AfterAll}
- * methods, the constructor of a class with one instance, sources of arguments, and a {@code @TestFactory}.
+ * methods, the constructor of a {@code PER_CLASS} test class, argument sources, and a {@code @TestFactory}.
  *
- * <p>After each test, its {@code @AfterEach} methods and its {@code @AutoClose} fields, the extension looks for leaks:
- * entries that clients still own, open watches, sessions of clients that the test has opened itself, and threads of
- * closed clients. If any of them still exist after five seconds, the test fails with their names. JUnit's configuration
- * parameter {@code quorate.test.leak-grace-millis} changes that time. Resources that a test cannot close are no leaks.
+ * <p>The extension looks for leaks after each test, once the {@code @AfterEach} methods have run and the
+ * {@code @AutoClose} fields are closed. A leak is an entry that a client still owns (such as an unreleased lock), an
+ * open watch, or a running thread of a closed client. A client that the test has opened itself also counts as a leak
+ * while its session is open. If a leak still exists after five seconds, the test fails with a message that names the
+ * leak. JUnit's configuration parameter {@code quorate.test.leak-grace-millis} overrides the five seconds. A client's
+ * internal resources, such as its caches, do not count as leaks.
  *
  * <p>If a test fails, the extension adds the list of injected faults to the failure, as a suppressed exception and as a
  * report entry.
@@ -109,8 +117,8 @@ public final class QuorateExtension
     }
 
     /**
-     * Returns this extension with other settings for its clients, which the function sets on their builder. Each client
-     * gets its own owner name, which contains the name of the test.
+     * Returns a copy of this extension that applies the given function to the builder of each client. Each client gets
+     * its own owner name, which contains the name of the test.
      *
      * @throws IllegalStateException if the extension was not created by {@link #inMemory} or {@link #of}
      */
@@ -121,7 +129,7 @@ public final class QuorateExtension
     }
 
     /**
-     * Returns this extension without the check for leaks.
+     * Returns a copy of this extension without the check for leaks.
      *
      * @throws IllegalStateException if the extension was not created by {@link #inMemory} or {@link #of}
      */
@@ -224,7 +232,10 @@ public final class QuorateExtension
         return run;
     }
 
-    /** Refuses a factory that has an ensemble, because its tests would share it. Called by JUnit. */
+    /**
+     * Refuses a {@code @TestFactory} that uses an ensemble, because all its dynamic tests would share that ensemble.
+     * Called by JUnit.
+     */
     @Override
     public <T> T interceptTestFactoryMethod(
             Invocation<T> invocation, ReflectiveInvocationContext<Method> factory, ExtensionContext context)
@@ -236,7 +247,10 @@ public final class QuorateExtension
         return invocation.proceed();
     }
 
-    /** Ends a test. The check for leaks follows when JUnit closes its store. Called by JUnit. */
+    /**
+     * Ends a test. The extension checks for leaks later, when JUnit closes the test's {@code ExtensionContext.Store}.
+     * Called by JUnit.
+     */
     @Override
     public void afterEach(ExtensionContext context) {
         TestRun run = store(context).get(RUN, TestRun.class);
@@ -247,13 +261,16 @@ public final class QuorateExtension
 
     // ---- parameters
 
-    /** Lets constructors of test classes have parameters that belong to one test. */
+    /**
+     * Asks JUnit to create the test instance in the context of the test method, so that the constructor can receive
+     * that test's clients.
+     */
     @Override
     public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext rootContext) {
         return ExtensionContextScope.TEST_METHOD;
     }
 
-    /** Returns whether this is a parameter that the class comment names. Called by JUnit. */
+    /** Returns whether the parameter has one of the types that this extension provides. Called by JUnit. */
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         Class<?> type = parameter.getParameter().getType();

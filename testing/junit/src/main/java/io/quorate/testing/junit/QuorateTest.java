@@ -9,7 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives each test of a class its own ensemble, in memory and in the same process.
+ * Gives each test of a class its own <i>ensemble</i>: a real, replicated backend that runs in memory inside the test's
+ * JVM. Each {@code Quorate} parameter acts as one instance of your application.
  *
  * <pre>{@code
  * @QuorateTest(members = 3)
@@ -31,15 +32,18 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuorateExtension.class)
 public @interface QuorateTest {
 
-    /** The number of members, 1 to 7. */
+    /** The number of members in the ensemble, 1 to 7. Each member stores a copy of the state. */
     int members() default 3;
 
     /** The session timeout of the clients in milliseconds, 100 to 60,000. */
     long sessionTimeoutMillis() default 3_000;
 
-    /** The silence in milliseconds after which a follower looks for a new leader, 50 to 30,000. */
+    /**
+     * How many milliseconds a member waits for a message from the leader before it looks for a new leader. The range is
+     * 50 to 30,000.
+     */
     long electionTimeoutMillis() default 200;
 
-    /** Whether a test fails if it leaves resources behind. */
+    /** Whether a test fails if it leaves resources behind, such as an unreleased lock or an open watch. */
     boolean checkLeaks() default true;
 }

@@ -30,8 +30,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An embedded ensemble with {@link Faults}. {@link QuorateExtension} builds on it. Use it directly in tests that cannot
- * use the extension, such as those of a framework that keeps its clients between tests.
+ * An in-memory backend (an <i>ensemble</i>) into which a test can inject {@link Faults}. Most tests get their ensemble
+ * from {@link QuorateExtension}. Use this class if you cannot use that extension, for example because your framework
+ * reuses clients across tests.
+ *
+ * <pre>{@code
+ * try (TestEnsemble test = TestEnsemble.start(3);
+ *         Quorate client = Quorate.open(test.ensemble().backend())) {
+ *     test.faults().expire(client);
+ * }
+ * }</pre>
  *
  * <p>Any thread may inject faults. Start and close the ensemble from one thread at a time.
  */

@@ -16,14 +16,18 @@ import org.springframework.util.ClassUtils;
  * new SpringApplicationBuilder(Shop.class).initializers(new SameEnsemble(context)).run("--server.port=0")
  * }</pre>
  *
- * <p>On PostgreSQL, the instance also uses the connection pools of the test, and Quorate keeps one more connection.
+ * <p>On PostgreSQL, the new instance shares the test's connection pools. Its Quorate client occupies one more
+ * connection.
  */
 public final class SameEnsemble implements ApplicationContextInitializer<GenericApplicationContext> {
 
     private final TestBackend backend;
     private final Map<String, DataSource> dataSources;
 
-    /** Creates an initializer for the backend of a test's context, which has {@link AutoConfigureQuorate}. */
+    /**
+     * Creates an initializer that connects to the same backend as {@code first}. Pass the application context of a test
+     * that is annotated with {@link AutoConfigureQuorate}.
+     */
     public SameEnsemble(ApplicationContext first) {
         this.backend = first.getBean(TestBackend.class);
         boolean hasJdbc = ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", first.getClassLoader());

@@ -1,4 +1,7 @@
-/** Tests of Spring Boot applications on a quorum in the process of the test. */
+/**
+ * Lets you test how a Spring Boot application handles failures of Quorate's backend. Begin with
+ * {@link io.quorate.testing.spring.AutoConfigureQuorate}.
+ */
 @NullMarked
 package io.quorate.testing.spring;
 

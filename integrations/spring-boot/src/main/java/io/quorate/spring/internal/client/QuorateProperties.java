@@ -9,25 +9,31 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties of the starter. Spring Boot's processor turns the sentences below into the metadata that editors show.
  *
- * @param enabled Whether to create the beans. If false, no other property is needed.
- * @param uri URI of the backend, such as "zookeeper://host1:2181,host2:2181/shop". With "embedded:", locks exclude only
- *     the threads of this instance.
- * @param member Member of an embedded quorum, which this instance runs instead of using quorate.uri.
- * @param postgres Backend on the data source of the application, which is used if quorate.uri is not set.
- * @param start Whether the start of the application waits for the backend.
+ * @param enabled Whether to create Quorate's beans. If false, no other property is needed.
+ * @param uri URI of the backend, such as "zookeeper://host1:2181,host2:2181/shop". With "embedded:", locks are not
+ *     shared with other instances.
+ * @param member Settings for an embedded quorum, in which your instances store Quorate's state themselves. Set them
+ *     instead of quorate.uri.
+ * @param postgres Settings for storing Quorate's state in the application's PostgreSQL data source. They apply if
+ *     quorate.uri is not set.
+ * @param start Whether the application waits for the backend at startup.
  * @param autoStartup Whether to start jobs, elections and shard owners. Switch it off for a test or a one-off command.
- * @param namespace Key below which all keys of this application live, such as "/shop". By default there is none.
- * @param sessionTimeout Time without a sign of life after which the backend frees what this instance holds. By default
- *     15 seconds, and 30 on ZooKeeper.
- * @param operationTimeout Time that a blocking operation without a limit of its own waits for the backend.
- * @param ownerName Name of this instance, as people see it in the queue of a lock. By default the name of the
+ * @param namespace Path below which Quorate stores all data of this application, such as "/shop". By default there is
+ *     none.
+ * @param sessionTimeout Time without a heartbeat after which the backend frees this instance's locks and leaderships.
+ *     The default is 15 seconds, or 30 seconds on ZooKeeper. On ZooKeeper, the minimum is 4 seconds by default.
+ * @param operationTimeout How long a blocking operation waits for the backend, unless the operation has its own time
+ *     limit.
+ * @param ownerName Name of this instance, as shown among the holders and waiters of a lock. By default the name of the
  *     application, the host and the process id.
  * @param leaderOnlyGrace Time that a running leader-only method may take to finish at shutdown before its thread is
- *     interrupted. By default 25 seconds, five sixths of the time that Spring Boot gives a scheduled method.
- * @param requiredForHealth Whether an outage of the backend makes the application's health DOWN. An instance with a
- *     member is then also not ready without a quorum.
- * @param warnOfStaleEntities Whether to warn at startup if a locked method can get an entity without a version from
- *     before its lock, with open-in-view or from Hibernate's second-level cache.
+ *     interrupted. The default is normally 25 seconds: five sixths of the time that Spring Boot waits for a scheduled
+ *     method at shutdown.
+ * @param requiredForHealth Whether an outage of the backend makes the application's health DOWN. With an embedded
+ *     quorum, true also makes this instance report that it is not ready while a majority of the members is unavailable.
+ * @param warnOfStaleEntities Whether to warn at startup if a locked method could get a stale JPA entity that has no
+ *     version field. Open-in-view and Hibernate's second-level cache can both return an entity that was read before the
+ *     lock was taken.
  */
 @ConfigurationProperties("quorate")
 public record QuorateProperties(
@@ -48,18 +54,18 @@ public record QuorateProperties(
     /**
      * The member of an embedded quorum. {@link MemberSettings} has its other properties.
      *
-     * @param config Properties file of the member. The other properties of the member take precedence.
-     * @param startTimeout Time that the start of the application waits for a quorum of members.
+     * @param config Properties file with the settings of the member. Other quorate.member properties override the file.
+     * @param startTimeout How long the application waits at startup until a majority of the members is running.
      */
     record Member(@Nullable Path config, @DefaultValue("5m") Duration startTimeout) {}
 
     /**
      * The backend on the data source of the application.
      *
-     * @param schema Schema that has the tables of Quorate and nothing else.
+     * @param schema Schema for Quorate's tables. Put nothing else into that schema.
      * @param createSchema Whether to create and upgrade the schema.
-     * @param losslessFailover Whether a failover of the database never loses a commit. If so, writes continue at once
-     *     after it.
+     * @param losslessFailover Whether your database guarantees that a failover loses no commit. If true, Quorate's
+     *     writes continue at once after a failover. If a commit is lost nevertheless, a lock can have two holders.
      */
     public record Postgres(
             @DefaultValue("quorate") String schema,
@@ -73,7 +79,9 @@ public record QuorateProperties(
 
     /** Whether the start of the application waits for the backend. */
     public enum Start {
-        /** The application starts once the backend has accepted a session, and fails if it cannot be reached. */
+        /**
+         * The application starts once the backend has accepted a session, and fails if the backend cannot be reached.
+         */
         WAIT,
         /** The application starts even if the backend cannot be reached. */
         LAZILY
