@@ -33,10 +33,27 @@ import org.slf4j.Logger;
 /**
  * Implements {@link LeaderElection}: runs the user's task in each term, which is one leadership of this candidate.
  *
- * <p>The lease and the task may end in either order. The end of the lease asks the task to stop, and the end of the
- * task releases the lease. The next term can begin once both have ended. A task that ignores the request for
- * {@code closeTimeout} is <i>overdue</i>, and keeps its ticket. Once that ticket is gone, the task is <i>abandoned</i>:
- * it counts as ended, although it still runs.
+ * <p>A term has three parts, which can end in any order:
+ *
+ * <ul>
+ *   <li>The <i>ticket</i> is this candidate's entry in the queue. No other candidate leads until it is gone. This class
+ *       removes it when the task has ended. An eviction or the end of the session removes it at any time.
+ *   <li>The <i>lease</i> says that this candidate can be sure to lead. It ends with the ticket, or earlier in an
+ *       outage.
+ *   <li>The <i>task</i> passes through the following states.
+ * </ul>
+ *
+ * <pre>
+ *   from         event                                       to         effect
+ *   RUNNING      step-down, close, or the lease ends (soon)  STOPPING   signals the task to stop
+ *   STOPPING     the close timeout has passed                OVERDUE    the election is DEGRADED; the ticket stays
+ *   OVERDUE      the ticket is gone                          ABANDONED  stops waiting for the task
+ *   ABANDONED    the task returns or throws                  DONE       the election is no longer DEGRADED
+ *   other state  the task returns or throws                  DONE       removes the ticket
+ * </pre>
+ *
+ * <p>The term is over when its lease has ended, and its task is DONE or ABANDONED. {@link #afterTerm} then decides
+ * whether this candidate joins the queue again.
  *
  * <p>Only the serial executor changes the state, except that the task's own thread sets {@code Run.hasBegun}.
  */
@@ -81,7 +98,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     /** Completes once the election is closed, and its last term is over. */
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
-    /** The overdue runs whose tasks have not ended. */
+    /** The runs whose tasks are OVERDUE or ABANDONED. They make this election DEGRADED. */
     private final Queue<Run> hanging = new ConcurrentLinkedQueue<>();
 
     private volatile @Nullable Run current;
@@ -89,23 +106,46 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     /** Whether {@link #onClose} has run, so that no further term follows. */
     private boolean isLeaving;
 
+    private enum TaskState {
+        /** The task runs, or is about to begin. */
+        RUNNING,
+        /** The task was asked to stop, and has the close timeout to do so. */
+        STOPPING,
+        /** The task has ignored the request to stop. It still keeps the other candidates waiting. */
+        OVERDUE,
+        /** The task still runs, but no candidate waits for it any longer. */
+        ABANDONED,
+        /** The task has returned or thrown, or could not be started. */
+        DONE
+    }
+
     /** One term and its task. */
     private static final class Run {
 
         final Term term;
         final long electedNanos;
+        TaskState state = TaskState.RUNNING;
+        boolean hasLeaseEnded;
+
+        /** Whether the user's code was called. A term without that call does not count for the requeue policy. */
         volatile boolean hasBegun;
-        volatile @Nullable Throwable failure;
+
+        /** Whether the task has stepped down within {@link #SHORT_TERM}, which lengthens the next pause. */
         boolean hasSteppedDownEarly;
-        boolean isStopping;
+
+        /** Whether the lease was about to expire. The term is then reported as lost, and not as released. */
         boolean isStoppedByDeadline;
-        boolean isOverdue;
-        boolean isTermOver;
-        boolean isTaskOver;
+
+        /** The exception of a task that is DONE, or the timeout of a task that is OVERDUE or was ABANDONED. */
+        volatile @Nullable Throwable failure;
 
         Run(Term term, long electedNanos) {
             this.electedNanos = electedNanos;
             this.term = term;
+        }
+
+        boolean isDoneOrAbandoned() {
+            return state == TaskState.DONE || state == TaskState.ABANDONED;
         }
     }
 
@@ -160,7 +200,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         return super.lastFailure().or(() -> Optional.ofNullable(hanging.peek()).map(run -> run.failure));
     }
 
-    // ---- a term
+    // ---- starting the task
 
     @Override
     public void elected(TicketLease ownership) {
@@ -174,7 +214,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         beginTerm(term);
         startTask(run).whenComplete((done, thrown) -> {
             Throwable failure = thrown == null ? null : failureOf(term, thrown);
-            serialExecutor().execute(() -> taskEnded(run, failure));
+            serialExecutor().execute(() -> onTaskDone(run, failure));
         });
         stopInTime(run);
     }
@@ -219,6 +259,8 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         return term.shouldStop() && UserCode.isStopSignal(cause) ? null : cause;
     }
 
+    // ---- stopping the task
+
     /** Stops the task before its lease expires. Renewals move that moment, so the timer checks it again each time. */
     private void stopInTime(Run run) {
         Duration left = run.term.remaining().minus(stopGrace());
@@ -236,51 +278,44 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
             Run run = current;
             if (run != null && run.term == term) {
                 run.hasSteppedDownEarly |= context().ticker().nanos() - run.electedNanos < SHORT_TERM.toNanos();
-                stopOnce(run);
+                stopIfRunning(run);
             }
         });
     }
 
-    /** Does not interrupt a task again, which would abort its cleanup. */
-    private void stopOnce(Run run) {
-        if (!run.isStopping) {
-            stop(run);
-        }
-    }
-
-    private void stop(Run run) {
-        run.term.stop();
-        if (!run.isStopping && !run.isTaskOver) {
-            run.isStopping = true;
-            termTimer.set(closeTimeout, () -> timedOut(run));
-        }
-    }
-
+    /** Called when the lease of a term has ended, by its loss or by its release. */
     @Override
     public void ended(long token, LossCause cause) {
         Run run = current;
-        if (run != null && run.term.token() == token && !run.isTermOver) {
-            run.isTermOver = true;
+        if (run != null && run.term.token() == token && !run.hasLeaseEnded) {
+            run.hasLeaseEnded = true;
             stop(run);
             endTerm(run.term, cause);
             finishIfOver(run);
         }
     }
 
-    private void taskEnded(Run run, @Nullable Throwable failure) {
-        if (failure != null) {
-            log.error("The task of {} failed in term {}", this, run.term.token(), failure);
+    /** Does not interrupt a task again, which would abort its cleanup. */
+    private void stopIfRunning(Run run) {
+        if (run.state == TaskState.RUNNING) {
+            stop(run);
         }
-        hanging.remove(run);
-        release(run, failure);
     }
 
-    /** Called when a task has ignored the request to stop for the close timeout. */
-    private void timedOut(Run run) {
-        if (run.isTaskOver || run.isOverdue) {
+    /** Signals the task to stop, even if it was signalled before. */
+    private void stop(Run run) {
+        run.term.stop();
+        if (run.state == TaskState.RUNNING) {
+            run.state = TaskState.STOPPING;
+            termTimer.set(closeTimeout, () -> markOverdue(run));
+        }
+    }
+
+    private void markOverdue(Run run) {
+        if (run.state != TaskState.STOPPING) {
             return;
         }
-        run.isOverdue = true;
+        run.state = TaskState.OVERDUE;
         run.failure = new TimeoutExceededException(
                 "stopping the task of " + this + " in term " + run.term.token(),
                 closeTimeout,
@@ -292,58 +327,57 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
                 this,
                 Durations.format(closeTimeout),
                 run.term.token());
-        ForwardingLease.whenVacated(run.term).thenRunAsync(() -> release(run, run.failure), serialExecutor());
+        ForwardingLease.whenVacated(run.term).thenRunAsync(() -> abandon(run), serialExecutor());
     }
 
-    /** Lets {@code close} return while the task keeps its term. A client that closes later waits for it again. */
-    private void stopWaiting(Run run) {
-        if (run.isTaskOver) {
-            return;
+    // ---- ending a term
+
+    private void abandon(Run run) {
+        if (run.state == TaskState.OVERDUE) {
+            run.state = TaskState.ABANDONED;
+            release(run);
         }
-        timedOut(run);
-        RunningTasks.of(context()).addOverdue(run.term, finished);
-        setLastFailure(run.failure);
-        stopped.complete(false);
     }
 
-    /** Releases the term of a task that has ended or is abandoned. */
-    private void release(Run run, @Nullable Throwable failure) {
-        if (run.isTaskOver) {
-            return;
+    private void onTaskDone(Run run, @Nullable Throwable failure) {
+        if (failure != null) {
+            log.error("The task of {} failed in term {}", this, run.term.token(), failure);
         }
-        run.isTaskOver = true;
-        run.failure = failure;
+        hanging.remove(run);
+        boolean wasAbandoned = run.state == TaskState.ABANDONED;
+        run.state = TaskState.DONE;
+        if (!wasAbandoned) {
+            run.failure = failure;
+            release(run);
+        }
+    }
+
+    private void release(Run run) {
         termTimer.cancel();
         run.term.stop();
         if (run.isStoppedByDeadline) {
             // Not earlier: the task may use its lease during the stop grace.
             run.term.expire();
         }
-        // The serial executor learns of the end of the term next, unless that came first.
+        // This leads to a call of ended(), unless the lease has ended before.
         run.term.release();
         finishIfOver(run);
     }
 
     private void finishIfOver(Run run) {
-        if (!run.isTermOver || !run.isTaskOver) {
-            return;
+        if (run.hasLeaseEnded && run.isDoneOrAbandoned()) {
+            current = null;
+            afterTerm(run);
         }
-        current = null;
+    }
+
+    private void afterTerm(Run run) {
         Throwable failure = run.failure;
         if (isLeaving) {
-            boolean isAbandoned = hanging.contains(run);
-            setLastFailure(isAbandoned ? failure : null);
-            stopped.complete(!isAbandoned);
-            finished.complete(null);
-        } else if (!run.hasBegun || !isLastTerm(failure)) {
-            // A term whose task never began is not the last one, whatever the requeue policy.
+            completeClose(run);
+        } else if (mayLeadAgain(run)) {
             setLastFailure(failure);
-            boolean backsOff = failure != null || run.hasSteppedDownEarly;
-            if (!backsOff) {
-                pauses.reset();
-            }
-            // Pause after a success too. Otherwise a task that returns at once would cause a busy loop.
-            enterAgain(run, backsOff ? pauses.next() : firstDelay);
+            enterAgain(run, pauseAfter(run));
         } else if (failure != null) {
             fail(failure);
         } else {
@@ -351,9 +385,29 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         }
     }
 
+    private boolean mayLeadAgain(Run last) {
+        if (!last.hasBegun) {
+            return true;
+        }
+        return switch (requeue) {
+            case ALWAYS -> true;
+            case UNTIL_FAILURE -> last.failure == null;
+            case NEVER -> false;
+        };
+    }
+
+    /** Returns a pause after a success too. Otherwise a task that returns at once would cause a busy loop. */
+    private Duration pauseAfter(Run last) {
+        if (last.failure != null || last.hasSteppedDownEarly) {
+            return pauses.next();
+        }
+        pauses.reset();
+        return firstDelay;
+    }
+
     /** Joins the queue after a pause, but not while blocked code would keep the next task from starting. */
     private void enterAgain(Run last, Duration pause) {
-        if (asyncTask == null || (last.hasBegun && !hanging.contains(last))) {
+        if (asyncTask == null || (last.hasBegun && last.state == TaskState.DONE)) {
             candidacy.enterAfter(pause);
         } else {
             // The starter may be blocked. This detour through it delays the next term until it runs tasks again.
@@ -363,14 +417,6 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
                 }
             }));
         }
-    }
-
-    private boolean isLastTerm(@Nullable Throwable failure) {
-        return switch (requeue) {
-            case ALWAYS -> false;
-            case UNTIL_FAILURE -> failure != null;
-            case NEVER -> true;
-        };
     }
 
     // ---- closing
@@ -399,15 +445,34 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         return CompletableFuture.allOf(dequeued, finished.thenCompose(done -> releaseLastTerm()));
     }
 
+    /** Stops a task that was allowed to finish during the close, and has used up that time. */
     private void cutShort(Run run) {
-        if (!isPart && !run.isStopping && !run.isTaskOver) {
+        if (!isPart && run.state == TaskState.RUNNING) {
             log.warn(
                     "The task of {} has to stop, because its closeTimeout of {} is over",
                     this,
                     Durations.format(closeTimeout));
         }
-        stopOnce(run);
+        stopIfRunning(run);
         closeTimer.set(closeTimeout.compareTo(LAST_TIMEOUT) < 0 ? closeTimeout : LAST_TIMEOUT, () -> stopWaiting(run));
+    }
+
+    /** Lets {@code close} return while the task keeps its term. A client that closes later waits for it again. */
+    private void stopWaiting(Run run) {
+        if (run.isDoneOrAbandoned()) {
+            return;
+        }
+        markOverdue(run);
+        RunningTasks.of(context()).addOverdue(run.term, finished);
+        setLastFailure(run.failure);
+        stopped.complete(false);
+    }
+
+    private void completeClose(Run last) {
+        boolean isAbandoned = last.state == TaskState.ABANDONED;
+        setLastFailure(isAbandoned ? last.failure : null);
+        stopped.complete(!isAbandoned);
+        finished.complete(null);
     }
 
     @Override

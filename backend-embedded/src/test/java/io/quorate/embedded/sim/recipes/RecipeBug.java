@@ -151,11 +151,11 @@ public enum RecipeBug {
     TASK_THAT_ENDED_KEEPS_LEADING(Source.ELECTION, "run.term.release();", ""),
     /** The next term begins while the last task still works. */
     NEXT_TERM_DOES_NOT_WAIT_FOR_THE_TASK(
-            Source.ELECTION, "if (!run.isTermOver || !run.isTaskOver) {", "if (!run.isTermOver || current != run) {"),
+            Source.ELECTION, "if (run.hasLeaseEnded && run.isDoneOrAbandoned()) {", "if (run.hasLeaseEnded && current == run) {"),
     /** A task that ignores its stop signal loses its term. */
     HANGING_TASK_LOSES_ITS_TERM(Source.ELECTION, "hanging.add(run);", "hanging.add(run); run.term.release();"),
     /** An election competes only once. */
-    ELECTION_DOES_NOT_STAND_AGAIN(Source.ELECTION, "enterAgain(run, backsOff ? pauses.next() : firstDelay);", ""),
+    ELECTION_DOES_NOT_STAND_AGAIN(Source.ELECTION, "enterAgain(run, pauseAfter(run));", ""),
 
     // ---- after a session has expired
 
