@@ -36,6 +36,16 @@ import org.slf4j.Logger;
  * Tracks one lock queue for a {@link LocalQueue}, by watches and listings: the session's own tickets (queue entries),
  * and the tickets that they wait for.
  *
+ * <p>The <i>blockers</i> are the tickets that the session's first waiter waits for. The session learns of their
+ * departure in one of three ways:
+ *
+ * <ul>
+ *   <li>Normally, each blocker gets a {@link TicketWatch}.
+ *   <li>If there are many blockers, one {@link QueueWatch} covers the whole queue.
+ *   <li>If the backend denies the watch on a blocker, the session may not read that ticket. It then repeats a
+ *       {@link QueueRead}.
+ * </ul>
+ *
  * <p><b>Safety.</b> The tickets that are really ahead of one of the session's tickets are always among those that
  * {@link #ahead} returns. That list may contain tickets that have left, but it never misses one that exists:
  *
@@ -64,10 +74,6 @@ import org.slf4j.Logger;
  * <p>If an awaited ticket leaves and others remain in the order, one request reads the queue again. The session needs
  * none if the backend has said which ticket is now the first, and that is the session's own.
  *
- * <p>A ticket that waits for many others at the same time watches the queue as a whole. The backend sends no
- * notifications about tickets that the session may not read. Their names are readable, so the session lists them from
- * time to time.
- *
  * <p><b>Cost.</b> A session may have thousands of tickets here. The time for an event depends on the number of tickets
  * ahead of the session's first one, not on the number of all. Therefore only the oldest own tickets are watched, and a
  * ticket with other tickets of the session ahead of it needs no list.
@@ -80,20 +86,6 @@ final class QueueTracker {
 
     /** The interval at which names are listed if no watch can report a departure. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-
-    /**
-     * How long the session leaves its own tickets unwatched. Most tickets leave earlier, and the reply to the removal
-     * then says so. Twice the delay is the longest time before the session notices that an operator deleted its ticket.
-     *
-     * @param held the delay for a granted ticket. It must be the shorter one, because a grant restarts the timer
-     * @param waiting the delay for a waiting ticket, provided that the session reads the queue or hears of its first
-     *     ticket before the grant
-     */
-    private record WatchDelays(Duration held, Duration waiting) {}
-
-    private static final WatchDelays USUAL_DELAYS = new WatchDelays(Duration.ofMillis(10), Duration.ofMillis(100));
-    private static final WatchDelays DELAYS_IF_WATCH_IS_WRITE =
-            new WatchDelays(Duration.ofMillis(250), Duration.ofSeconds(1));
 
     /** The most tickets of others that get a watch each. For more of them, the session watches the whole queue. */
     private static final int MAX_BLOCKER_WATCHES = 8;
@@ -136,6 +128,7 @@ final class QueueTracker {
     private final Listener listener;
     private final Set<QueueEntry> sharing = new HashSet<>();
     private final OwnTickets own = new OwnTickets();
+    private final OwnWatchTimer ownWatchTimer;
 
     /** The watches on the session's own tickets. */
     private final Map<QueueEntry, TicketWatch> ownWatches = new HashMap<>();
@@ -158,30 +151,29 @@ final class QueueTracker {
     /** The number of watches that were requested. It numbers them, see {@link #markUncertain}. */
     private long watches;
 
-    /** The number of departures that were reported. */
-    private long departures;
-
     /** Whether the order may contain departed tickets that no watch will report, so that a read is due. */
     private boolean outdated;
-
-    private boolean reading;
-
-    /** The tickets that have left since the session requested the latest listing, which may still contain them. */
-    private final Set<QueueEntry> leftWhileReading = new HashSet<>();
 
     /** Whether the queue holds a ticket that this session has no right to read. */
     private boolean unreadable;
 
+    /** The read of the queue that is in progress. */
+    private @Nullable QueueRead reading;
+
+    /** The watch on the whole queue, while there are many blockers. */
     private @Nullable QueueWatch whole;
+
+    /** The timer of the next read, while the session waits in a queue with unreadable tickets. */
     private @Nullable Subscription nextPoll;
-    private @Nullable Subscription nextWatching;
-    private boolean watchesHeld;
 
     QueueTracker(Session session, Key queue, Listener listener) {
         this.session = session;
         this.queue = queue;
         this.listener = listener;
+        this.ownWatchTimer = new OwnWatchTimer(session);
     }
+
+    // ---- the known order
 
     /**
      * Adds a new ticket of the session. Reports own tickets that have left, as its list or that of a newer ticket
@@ -193,7 +185,7 @@ final class QueueTracker {
         own.add(ticket);
         if (ticket.revision() <= newest) {
             if (!order.contains(ticket.place())) {
-                ownLeft(List.of(ticket.place()));
+                reportOwn(List.of(ticket.place()));
             }
         } else if (listed) {
             adoptOrder(ticket);
@@ -202,39 +194,72 @@ final class QueueTracker {
         }
     }
 
+    /** Replaces the order by the list of a newer ticket. The tickets that this list lacks have left. */
+    private void adoptOrder(Ticket ticket) {
+        List<QueueEntry> departed = new ArrayList<>(order);
+        departed.addAll(own.listed(ticket.revision()));
+        order = new LinkedHashSet<>(ticket.ahead());
+        order.add(ticket.place());
+        newest = ticket.revision();
+        // Tickets noted ahead of this one have left if its list does not name them. No watch would report them.
+        sharing.retainAll(order);
+        departed.removeAll(order);
+        QueueWatch all = whole;
+        // The list replaces a reading of the queue. If it still contains a ticket that has left, a watch finds that
+        // out.
+        outdated = all != null && all.isMissingTickets();
+        dropAndReport(departed);
+    }
+
+    /** Remembers tickets that share their grant. Tickets that are not in the order do no harm. */
+    void noteSharing(Set<QueueEntry> entries) {
+        sharing.addAll(entries);
+    }
+
     /** Returns whether the tickets ahead of an own ticket are known. */
     boolean isListed(Ticket ticket) {
         return own.isListed(ticket);
-    }
-
-    /** Watches the session's own tickets after a delay, which is shorter if the session holds one. */
-    void watchOwnSoon(boolean held) {
-        Subscription planned = nextWatching;
-        if (planned != null && (watchesHeld || !held)) {
-            return;
-        }
-        if (planned != null) {
-            planned.close();
-        }
-        watchesHeld = held;
-        // Tickets that come later get a delay of their own. Most of them have left by then.
-        long newestOwn = own.newestUnwatched();
-        WatchDelays delays = session.capabilities().watchIsWrite() ? DELAYS_IF_WATCH_IS_WRITE : USUAL_DELAYS;
-        nextWatching = session.eventLoop()
-                .schedule(
-                        () -> {
-                            nextWatching = null;
-                            if (listener.isOpen() && watchOwnUpTo(newestOwn)) {
-                                watchOwnSoon(listener.held() > 0);
-                            }
-                        },
-                        held ? delays.held : delays.waiting);
     }
 
     /** Returns whether an own ticket is known to have existed after the latest departure. */
     boolean isCertain(QueueEntry entry) {
         TicketWatch ticketWatch = ownWatches.get(entry);
         return own.isCertain(entry) || (ticketWatch != null && ticketWatch.wasThere);
+    }
+
+    /** Returns how many tickets are known. */
+    int size() {
+        return order.size() + own.unlisted().size();
+    }
+
+    /** Returns the tickets ahead of a known one, in the order of the queue. Some of them may have left. */
+    List<QueueEntry> ahead(QueueEntry entry) {
+        List<QueueEntry> ahead = new ArrayList<>();
+        for (QueueEntry each : order) {
+            if (each.equals(entry)) {
+                return ahead;
+            }
+            ahead.add(each);
+        }
+        throw new IllegalArgumentException(printable(entry + " is not among the known tickets"));
+    }
+
+    /** Returns the tickets that share their grant although their labels say that they do not. */
+    Set<QueueEntry> sharing() {
+        return Collections.unmodifiableSet(sharing);
+    }
+
+    // ---- watching the session's own tickets
+
+    /** Watches the session's own tickets after a delay, which is shorter if the session holds one. */
+    void watchOwnSoon(boolean held) {
+        // Tickets that come later get a delay of their own. Most of them have left by then.
+        long newestOwn = own.newestUnwatched();
+        ownWatchTimer.start(held, () -> {
+            if (listener.isOpen() && watchOwnUpTo(newestOwn)) {
+                watchOwnSoon(listener.held() > 0);
+            }
+        });
     }
 
     /**
@@ -275,61 +300,7 @@ final class QueueTracker {
         }
     }
 
-    /** Removes an own ticket after the backend has confirmed its removal. */
-    void removed(QueueEntry entry) {
-        if (own.contains(entry)) {
-            gone(entry, 0, Optional.empty());
-        }
-    }
-
-    private void adoptOrder(Ticket ticket) {
-        List<QueueEntry> departed = new ArrayList<>(order);
-        departed.addAll(own.listed(ticket.revision()));
-        order = new LinkedHashSet<>(ticket.ahead());
-        order.add(ticket.place());
-        newest = ticket.revision();
-        // Tickets noted ahead of this one have left if its list does not name them. No watch would report them.
-        sharing.retainAll(order);
-        departed.removeAll(order);
-        QueueWatch all = whole;
-        // The list replaces a reading of the queue. If it still contains a ticket that has left, a watch finds that
-        // out.
-        outdated = all != null && all.isMissingTickets();
-        allLeft(departed);
-    }
-
-    /** Remembers tickets that share their grant. Tickets that are not in the order do no harm. */
-    void noteSharing(Set<QueueEntry> entries) {
-        sharing.addAll(entries);
-    }
-
-    /** Forgets an own ticket that was released before its grant. */
-    void forget(QueueEntry entry) {
-        own.remove(entry);
-        left(entry);
-    }
-
-    /** Returns how many tickets are known. */
-    int size() {
-        return order.size() + own.unlisted().size();
-    }
-
-    /** Returns the tickets ahead of a known one, in the order of the queue. Some of them may have left. */
-    List<QueueEntry> ahead(QueueEntry entry) {
-        List<QueueEntry> ahead = new ArrayList<>();
-        for (QueueEntry each : order) {
-            if (each.equals(entry)) {
-                return ahead;
-            }
-            ahead.add(each);
-        }
-        throw new IllegalArgumentException(printable(entry + " is not among the known tickets"));
-    }
-
-    /** Returns the tickets that share their grant although their labels say that they do not. */
-    Set<QueueEntry> sharing() {
-        return Collections.unmodifiableSet(sharing);
-    }
+    // ---- waiting for the blockers
 
     /**
      * Waits for these tickets to leave, and for no others.
@@ -338,32 +309,31 @@ final class QueueTracker {
      *     watch until then
      */
     void watchBlockers(List<QueueEntry> blockers, boolean readsAgain) {
-        boolean many = blockers.size() > MAX_BLOCKER_WATCHES;
-        List<QueueEntry> wanted = many || unreadable ? List.of() : blockers;
-        if (!many || unreadable) {
-            closeWhole();
+        if (unreadable) {
+            waitByPolling(!blockers.isEmpty());
+        } else if (blockers.size() > MAX_BLOCKER_WATCHES) {
+            waitByQueueWatch();
+        } else {
+            waitByTicketWatches(blockers, readsAgain);
         }
-        for (TicketWatch ticketWatch : List.copyOf(blockerWatches.values())) {
-            if (!wanted.contains(ticketWatch.entry)) {
-                ticketWatch.close();
-            }
-        }
-        boolean reads = (outdated || reading) && !isWatched(wanted);
-        if (many || unreadable || !(reads || readsAgain)) {
-            // First, because a blocker may leave after the session's own ticket was deleted.
+    }
+
+    private void waitByTicketWatches(List<QueueEntry> blockers, boolean readsAgain) {
+        closeWhole();
+        unwatchBlockersExcept(blockers);
+        // The blockers of an outdated order may have left. One read is cheaper than a watch on each in turn.
+        boolean readsNow = (outdated || reading != null) && !isWatched(blockers);
+        if (!readsNow && !readsAgain) {
+            // Before the blockers, because a blocker may leave after the session's own ticket was deleted.
             watchOwn();
         } else if (!own.isEmpty()) {
             watchOwnSoon(false);
         }
-        if (unreadable) {
-            poll(!blockers.isEmpty());
-        } else if (many) {
-            watchWhole();
-        } else if (reads) {
+        if (readsNow) {
             read();
         } else {
             // Own tickets have their own watches.
-            for (QueueEntry entry : wanted) {
+            for (QueueEntry entry : blockers) {
                 if (!own.contains(entry)) {
                     blockerWatches.computeIfAbsent(entry, TicketWatch::new).open();
                 }
@@ -371,158 +341,23 @@ final class QueueTracker {
         }
     }
 
-    private boolean isWatched(List<QueueEntry> entries) {
-        return entries.stream().allMatch(entry -> blockerWatches.containsKey(entry) || ownWatches.containsKey(entry));
-    }
-
-    private void left(QueueEntry entry) {
-        order.remove(entry);
-        sharing.remove(entry);
-        if (reading) {
-            leftWhileReading.add(entry);
-        }
-        close(blockerWatches.get(entry));
-        close(ownWatches.get(entry));
-    }
-
-    private static void close(@Nullable TicketWatch ticketWatch) {
-        if (ticketWatch != null) {
-            ticketWatch.close();
+    private void waitByQueueWatch() {
+        unwatchBlockersExcept(List.of());
+        watchOwn();
+        if (whole == null) {
+            outdated = false;
+            QueueWatch all = new QueueWatch();
+            whole = all;
+            all.open();
+        } else if (outdated) {
+            read();
         }
     }
 
-    private void allLeft(List<QueueEntry> departed) {
-        departed.forEach(this::left);
-        ownLeft(departed);
-    }
-
-    /**
-     * Removes a ticket that has left.
-     *
-     * @param asked the number of the watch that reported it; 0 for the reply to a removal
-     * @param first the first ticket of the queue after the departure, if the backend named it
-     */
-    private void gone(QueueEntry entry, long asked, Optional<QueueEntry> first) {
-        left(entry);
-        if (own.contains(entry)) {
-            ownLeft(List.of(entry));
-        } else {
-            outdated = true;
-        }
-        markUncertain(asked);
-        first.filter(order::contains).ifPresent(ticket -> {
-            own.seen(List.of(ticket));
-            allLeft(ahead(ticket));
-        });
-        listener.othersChanged();
-    }
-
-    /**
-     * Marks own tickets as uncertain after a departure: they may have left before it, without a report.
-     *
-     * @param asked the number of the watch that has reported the departure. Watches that were requested before it would
-     *     have reported first
-     */
-    private void markUncertain(long asked) {
-        Set<QueueEntry> watchedBefore = new HashSet<>();
-        for (TicketWatch ticketWatch : unconfirmed) {
-            if (ticketWatch.number < asked) {
-                watchedBefore.add(ticketWatch.entry);
-            }
-        }
-        own.markUncertainExcept(watchedBefore::contains);
-        departures++;
-    }
-
-    /**
-     * Reports the own tickets among those that have left. All are removed first, so that the listener finds none of
-     * them here.
-     */
-    private void ownLeft(List<QueueEntry> departed) {
-        List<Ticket> tickets = new ArrayList<>();
-        for (QueueEntry entry : departed) {
-            Ticket ticket = own.remove(entry);
-            if (ticket != null) {
-                tickets.add(ticket);
-            }
-        }
-        if (!tickets.isEmpty()) {
-            listener.ownLeft(tickets);
-        }
-    }
-
-    /** Removes the tickets that a state does not show. Own tickets stay, because they have their own watches. */
-    private void retain(List<QueueEntry> asked, Predicate<QueueEntry> isThere) {
-        for (QueueEntry entry : asked) {
-            if (!isThere.test(entry) && !own.contains(entry)) {
-                left(entry);
-            }
-        }
-    }
-
-    private void retainOwn(List<QueueEntry> asked, Set<Key> present, boolean latest) {
-        if (latest) {
-            own.seen(asked);
-        }
-        allLeft(asked.stream()
-                .filter(entry -> own.contains(entry) && !present.contains(entry.key()))
-                .toList());
-    }
-
-    /**
-     * Reads the queue, which also shows the tickets ahead of those that came without a list. Only tickets that are in
-     * the order now can be found missing, because the answer may be older than later tickets.
-     */
-    void read() {
-        if (reading) {
-            return;
-        }
-        reading = true;
-        outdated = false;
-        leftWhileReading.clear();
-        long departuresBefore = departures;
-        List<QueueEntry> before = new ArrayList<>(order);
-        before.addAll(own.unlisted());
-        Ticket unlisted = own.newestUnlisted(Long.MAX_VALUE);
-        session.list(queue, Listing.Content.KEYS, Read.ANY).whenComplete((listing, failure) -> {
-            reading = false;
-            if (listing == null) {
-                outdated = true;
-                if (Failures.of(failure) instanceof AccessDeniedException denied) {
-                    listener.cannotWait(denied);
-                }
-                Failures.retryLater(session, listener::othersChanged);
-                return;
-            }
-            Set<Key> present = new HashSet<>(listing.keys());
-            retain(before, entry -> present.contains(entry.key()));
-            retainOwn(before, present, departures == departuresBefore);
-            if (before.stream().anyMatch(entry -> !present.contains(entry.key()))) {
-                // An own ticket that arrived meanwhile may have left before the others.
-                own.markUncertainExcept(entry -> present.contains(entry.key()));
-            }
-            if (unlisted != null) {
-                adoptOrder(listing.keys(), unlisted.revision());
-            }
-            listener.othersChanged();
-        });
-    }
-
-    /**
-     * Puts the tickets that came without a list into the order, up to a revision that was known when the session read
-     * the queue.
-     */
-    private void adoptOrder(List<Key> keys, long upTo) {
-        Ticket ticket = own.newestUnlisted(upTo);
-        if (ticket == null) {
-            return;
-        }
-        List<QueueEntry> ahead = TryAcquireCheck.tickets(keys.subList(0, keys.indexOf(ticket.key())));
-        ahead.removeAll(leftWhileReading);
-        adoptOrder(new Ticket(queue, ticket.place(), ticket.revision(), ticket.owner(), ahead));
-    }
-
-    private void poll(boolean isWaiting) {
+    private void waitByPolling(boolean isWaiting) {
+        closeWhole();
+        unwatchBlockersExcept(List.of());
+        watchOwn();
         Subscription planned = nextPoll;
         if (planned != null && !isWaiting) {
             planned.close();
@@ -538,15 +373,16 @@ final class QueueTracker {
         }
     }
 
-    private void watchWhole() {
-        if (whole == null) {
-            outdated = false;
-            QueueWatch all = new QueueWatch();
-            whole = all;
-            all.open();
-        } else if (outdated) {
-            read();
+    private void unwatchBlockersExcept(List<QueueEntry> wanted) {
+        for (TicketWatch ticketWatch : List.copyOf(blockerWatches.values())) {
+            if (!wanted.contains(ticketWatch.entry)) {
+                ticketWatch.close();
+            }
         }
+    }
+
+    private boolean isWatched(List<QueueEntry> entries) {
+        return entries.stream().allMatch(entry -> blockerWatches.containsKey(entry) || ownWatches.containsKey(entry));
     }
 
     private void closeWhole() {
@@ -554,6 +390,186 @@ final class QueueTracker {
         whole = null;
         if (current != null) {
             current.close();
+        }
+    }
+
+    /** Reads the queue, which also shows the tickets ahead of those that came without a list. */
+    void read() {
+        if (reading == null) {
+            QueueRead next = new QueueRead();
+            reading = next;
+            outdated = false;
+            session.list(queue, Listing.Content.KEYS, Read.ANY).whenComplete((listing, failure) -> {
+                reading = null;
+                if (listing == null) {
+                    readFailed(Failures.of(failure));
+                } else {
+                    next.apply(listing.keys());
+                }
+            });
+        }
+    }
+
+    private void readFailed(QuorateException cause) {
+        outdated = true;
+        if (cause instanceof AccessDeniedException) {
+            listener.cannotWait(cause);
+        }
+        Failures.retryLater(session, listener::othersChanged);
+    }
+
+    // ---- removing tickets from the order
+
+    /** Forgets an own ticket that was released before its grant. */
+    void forget(QueueEntry entry) {
+        own.remove(entry);
+        drop(entry);
+    }
+
+    /** Removes an own ticket after the backend has confirmed its removal. */
+    void removed(QueueEntry entry) {
+        if (own.contains(entry)) {
+            gone(entry, 0, Optional.empty());
+        }
+    }
+
+    /**
+     * Removes a ticket that has left.
+     *
+     * @param watchNumber the number of the watch that reported it; 0 for the reply to a removal
+     * @param first the first ticket of the queue after the departure, if the backend named it
+     */
+    private void gone(QueueEntry entry, long watchNumber, Optional<QueueEntry> first) {
+        drop(entry);
+        if (own.contains(entry)) {
+            reportOwn(List.of(entry));
+        } else {
+            outdated = true;
+        }
+        markUncertain(watchNumber);
+        first.filter(order::contains).ifPresent(ticket -> {
+            own.seen(List.of(ticket));
+            dropAndReport(ahead(ticket));
+        });
+        listener.othersChanged();
+    }
+
+    /**
+     * Marks own tickets as uncertain after a departure: they may have left before it, without a report.
+     *
+     * @param watchNumber the number of the watch that has reported the departure. Watches that were requested before it
+     *     would have reported first
+     */
+    private void markUncertain(long watchNumber) {
+        Set<QueueEntry> watchedBefore = new HashSet<>();
+        for (TicketWatch ticketWatch : unconfirmed) {
+            if (ticketWatch.number < watchNumber) {
+                watchedBefore.add(ticketWatch.entry);
+            }
+        }
+        own.markUncertainExcept(watchedBefore::contains);
+        if (reading != null) {
+            reading.isLatest = false;
+        }
+    }
+
+    /** Removes the tickets that a state does not show. Own tickets stay, because they have their own watches. */
+    private void retainOthers(List<QueueEntry> asked, Predicate<QueueEntry> isThere) {
+        for (QueueEntry entry : asked) {
+            if (!isThere.test(entry) && !own.contains(entry)) {
+                drop(entry);
+            }
+        }
+    }
+
+    private void dropAndReport(List<QueueEntry> departed) {
+        departed.forEach(this::drop);
+        reportOwn(departed);
+    }
+
+    /** Removes a ticket from the order, and closes its watch. */
+    private void drop(QueueEntry entry) {
+        order.remove(entry);
+        sharing.remove(entry);
+        if (reading != null) {
+            reading.leftMeanwhile.add(entry);
+        }
+        close(blockerWatches.get(entry));
+        close(ownWatches.get(entry));
+    }
+
+    private static void close(@Nullable TicketWatch ticketWatch) {
+        if (ticketWatch != null) {
+            ticketWatch.close();
+        }
+    }
+
+    /**
+     * Reports the own tickets among those that have left. All are removed first, so that the listener finds none of
+     * them here.
+     */
+    private void reportOwn(List<QueueEntry> departed) {
+        List<Ticket> tickets = new ArrayList<>();
+        for (QueueEntry entry : departed) {
+            Ticket ticket = own.remove(entry);
+            if (ticket != null) {
+                tickets.add(ticket);
+            }
+        }
+        if (!tickets.isEmpty()) {
+            listener.ownLeft(tickets);
+        }
+    }
+
+    /** One read of the queue. Its answer may be older than the events that arrive while it is in progress. */
+    private final class QueueRead {
+
+        /** The tickets that were known at the request. Only these can be found missing. */
+        private final List<QueueEntry> before = new ArrayList<>(order);
+
+        /** The newest own ticket that had no list at the request. */
+        private final @Nullable Ticket unlisted = own.newestUnlisted(Long.MAX_VALUE);
+
+        /** The tickets that have left since the request. The answer may still contain them. */
+        private final Set<QueueEntry> leftMeanwhile = new HashSet<>();
+
+        /** Whether no own ticket has become uncertain since the request. The answer then makes them certain. */
+        private boolean isLatest = true;
+
+        QueueRead() {
+            before.addAll(own.unlisted());
+        }
+
+        void apply(List<Key> keys) {
+            Set<Key> present = new HashSet<>(keys);
+            retainOthers(before, entry -> present.contains(entry.key()));
+            retainOwn(present);
+            placeUnlisted(keys);
+            listener.othersChanged();
+        }
+
+        private void retainOwn(Set<Key> present) {
+            if (isLatest) {
+                own.seen(before);
+            }
+            List<QueueEntry> missing = before.stream()
+                    .filter(entry -> !present.contains(entry.key()))
+                    .toList();
+            dropAndReport(missing.stream().filter(own::contains).toList());
+            if (!missing.isEmpty()) {
+                // An own ticket that arrived meanwhile may have left before the others.
+                own.markUncertainExcept(entry -> present.contains(entry.key()));
+            }
+        }
+
+        /** Puts the own tickets that had no list at the request into the order. */
+        private void placeUnlisted(List<Key> keys) {
+            Ticket ticket = unlisted == null ? null : own.newestUnlisted(unlisted.revision());
+            if (ticket != null) {
+                List<QueueEntry> ahead = TryAcquireCheck.tickets(keys.subList(0, keys.indexOf(ticket.key())));
+                ahead.removeAll(leftMeanwhile);
+                adoptOrder(new Ticket(queue, ticket.place(), ticket.revision(), ticket.owner(), ahead));
+            }
         }
     }
 
@@ -680,14 +696,14 @@ final class QueueTracker {
             for (WatchBatch.Change change : batch.changes()) {
                 if (change instanceof WatchBatch.Change.Left left) {
                     there.remove(left.place());
-                    retain(List.of(left.place()), there::contains);
+                    retainOthers(List.of(left.place()), there::contains);
                 } else if (change instanceof WatchBatch.Change.Joined joined) {
                     there.add(joined.place());
                 }
             }
             if (batch.initial()) {
                 isComplete = true;
-                retain(before, there::contains);
+                retainOthers(before, there::contains);
                 outdated |= isMissingTickets();
             }
             listener.othersChanged();

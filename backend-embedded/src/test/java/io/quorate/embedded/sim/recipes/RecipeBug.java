@@ -47,8 +47,8 @@ public enum RecipeBug {
     /** One departure removes all waiting tickets from the client's view. */
     ONE_DEPARTURE_CLEARS_THE_LINE(
             Source.TRACKER,
-            "retain(before, entry -> present.contains(entry.key()));",
-            "retain(before, entry -> false);"),
+            "retainOthers(before, entry -> present.contains(entry.key()));",
+            "retainOthers(before, entry -> false);"),
     /** A client whose predecessor has left takes its own ticket for the first one. */
     ANY_FIRST_TICKET_IS_TAKEN_FOR_ONES_OWN(
             Source.TRACKER,
@@ -62,12 +62,7 @@ public enum RecipeBug {
             "Ticket ticket = own.remove(entry); if (ticket != null) { tickets.add(ticket); }",
             "Ticket ticket = own.get(entry); if (ticket != null) { order.add(entry); }"),
     /** Reading the queue does not detect that the client's own tickets are missing. */
-    READING_OVERLOOKS_OWN_TICKETS(
-            Source.TRACKER,
-            "retainOwn(before, present, departures == departuresBefore);"
-                    + " if (before.stream().anyMatch(entry -> !present.contains(entry.key()))) {"
-                    + " own.markUncertainExcept(entry -> present.contains(entry.key())); }",
-            "own.seen(before);"),
+    READING_OVERLOOKS_OWN_TICKETS(Source.TRACKER, "retainOwn(present);", "own.seen(before);"),
     /** The next session treats the ticket of the last one as its own granted ticket. */
     TICKET_OF_THE_FORMER_SESSION_IS_ADOPTED(
             Source.ACQUISITION,
@@ -151,7 +146,9 @@ public enum RecipeBug {
     TASK_THAT_ENDED_KEEPS_LEADING(Source.ELECTION, "run.term.release();", ""),
     /** The next term begins while the last task still works. */
     NEXT_TERM_DOES_NOT_WAIT_FOR_THE_TASK(
-            Source.ELECTION, "if (run.hasLeaseEnded && run.isDoneOrAbandoned()) {", "if (run.hasLeaseEnded && current == run) {"),
+            Source.ELECTION,
+            "if (run.hasLeaseEnded && run.isDoneOrAbandoned()) {",
+            "if (run.hasLeaseEnded && current == run) {"),
     /** A task that ignores its stop signal loses its term. */
     HANGING_TASK_LOSES_ITS_TERM(Source.ELECTION, "hanging.add(run);", "hanging.add(run); run.term.release();"),
     /** An election competes only once. */
