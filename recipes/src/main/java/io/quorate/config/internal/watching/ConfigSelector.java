@@ -32,12 +32,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Decides which snapshot of a configuration is current: the instance's canary if that is valid, or else the published
- * revision. If neither is, the snapshot stays. If there is none to keep, the newest valid earlier revision becomes
- * current. The selector also answers publishers that ask whether this instance would accept an update.
+ * Decides which snapshot of a configuration is current. Once the backend has answered, {@link #select} takes the first
+ * of these that exists and is valid:
  *
- * <p>A <i>canary</i> is a revision that only chosen instances run. The <i>last good file</i> is a local copy of the
- * last valid published revision, for a start without the backend.
+ * <ol>
+ *   <li>The canary, a revision that only chosen instances run, if this instance is one of them.
+ *   <li>The published revision.
+ *   <li>The snapshot that the instance runs already. If that is a canary, the snapshot before the canary.
+ *   <li>The newest earlier revision, from the backend's history or from the <i>last good file</i>, which is a local
+ *       copy of the last valid published revision. This also replaces a snapshot from that file, which may be outdated.
+ * </ol>
+ *
+ * <p>Until the backend answers, {@link #selectWithoutBackend} takes the last good file, or the defaults if there is no
+ * file.
+ *
+ * <p>If the first choice is invalid, the selector reports it as the {@link #rejection()}, and tries it again with a
+ * backoff. A codec or a validator may depend on something that is unavailable for a while.
+ *
+ * <p>The selector also answers publishers that ask whether this instance would accept an update.
  *
  * <p>Confined to the callback executor of the watcher, except for {@link #rejection()} and {@link #whyNoSnapshot()}. If
  * the user's code throws, only the step that called it fails.
@@ -52,6 +64,9 @@ final class ConfigSelector<T> {
 
         /** Called when only the origin changes: a canary is promoted, or the backend confirms the last good file. */
         void onConfirmed(ConfigSnapshot<T> snapshot, Content content);
+
+        /** Called with the defaults, which stand in until the first snapshot and do not become current. */
+        void onDefaults(ConfigSnapshot<T> snapshot);
 
         /** Called once for each rejection, however often the selector tries again. */
         void onRejected(Rejection rejection);
@@ -112,11 +127,12 @@ final class ConfigSelector<T> {
     private @Nullable Current<T> current;
 
     /** The last state that was current and no canary. */
-    private @Nullable Current<T> stable;
+    private @Nullable Current<T> beforeCanary;
 
+    /** Whether an earlier revision is being read. At most one search runs at a time. */
     private boolean isSearching;
 
-    /** Whether all earlier revisions were tried since the newest state arrived. */
+    /** Whether a search of the earlier revisions has finished since the newest state arrived. */
     private boolean hasSearched;
 
     ConfigSelector(ConfigSettings<T> settings, Executor executor, Timer nextAttempt, Listener<T> listener) {
@@ -124,52 +140,6 @@ final class ConfigSelector<T> {
         this.executor = executor;
         this.nextAttempt = nextAttempt;
         this.listener = listener;
-    }
-
-    /** Returns why the newest state is not current; empty if it is. */
-    Optional<Rejection> rejection() {
-        return Optional.ofNullable(rejection);
-    }
-
-    /**
-     * Returns the future that completes when the first state of the backend, or an earlier revision, is current, or
-     * when none of them is valid. Any thread may call it, and complete the future to end the wait.
-     */
-    CompletableFuture<Boolean> firstDecision() {
-        return firstDecision;
-    }
-
-    /** Names an origin in a message. */
-    static String describe(Origin origin) {
-        return switch (origin) {
-            case BACKEND -> "the backend";
-            case LAST_GOOD_FILE -> "the last good file";
-            case CANARY -> "a canary";
-            case DEFAULTS -> "the defaults";
-        };
-    }
-
-    /** Returns why no state has become current; empty if none was offered. */
-    Optional<String> whyNoSnapshot() {
-        return rejection()
-                .map(refused -> "revision " + refused.revision() + " from " + describe(refused.origin())
-                        + " was refused: " + String.join("; ", refused.reasons()))
-                .or(() -> Optional.ofNullable(missing));
-    }
-
-    /** Returns the current snapshot for a new listener, to which all keys are new. */
-    Optional<ConfigSnapshot<T>> asFirstSnapshot() {
-        return Optional.ofNullable(current)
-                .map(adopted -> copyOf(
-                        adopted.snapshot(),
-                        adopted.snapshot().origin(),
-                        adopted.content().entries().keys()));
-    }
-
-    /** Returns a snapshot with another origin and other changed keys. */
-    static <T> ConfigSnapshot<T> copyOf(ConfigSnapshot<T> old, Origin origin, Set<String> changedKeys) {
-        return new ConfigSnapshot<>(
-                old.value(), old.revision(), origin, changedKeys, old.ignoredKeys(), old.restartKeys(), old.loadedAt());
     }
 
     /** Considers a new state of the backend. */
@@ -188,77 +158,72 @@ final class ConfigSelector<T> {
         newest = offer;
         hasSearched = false;
         attempts.reset();
-        evaluate();
+        select();
     }
 
-    /** Considers the last good file, until the backend answers. */
-    void offerFile(Content content) {
-        if (newest == null) {
-            List<String> reasons = adopt(content, Origin.LAST_GOOD_FILE, null);
-            if (!reasons.isEmpty()) {
-                reject(content.revision(), Origin.LAST_GOOD_FILE, reasons);
-                nextAttempt.set(attempts.next(), () -> offerFile(content));
-            }
-            listener.onDecided();
-        }
-    }
+    // ---- The order of the choices
 
-    /** Returns the defaults as a snapshot if they are complete and valid. They do not become current. */
-    Optional<ConfigSnapshot<T>> defaults() {
-        try {
-            T value = settings.codec().decode(ConfigEntries.EMPTY);
-            return Optional.of(new ConfigSnapshot<>(
-                    value,
-                    0,
-                    Origin.DEFAULTS,
-                    Set.of(),
-                    Set.of(),
-                    Set.of(),
-                    settings.clock().instant()));
-        } catch (InvalidConfigException e) {
-            return Optional.empty();
-        }
-    }
-
-    /** Reports a last good file that cannot be read. */
-    void rejectFile(String reason) {
-        reject(0, Origin.LAST_GOOD_FILE, List.of(reason));
-        listener.onDecided();
-    }
-
-    /** Makes the newest state current, or reports why it is invalid. */
-    private void evaluate() {
+    private void select() {
         Offer offer = requireNonNull(newest);
-        nextAttempt.cancel();
-        List<String> reasons = offer.canary()
-                .map(canary -> adopt(canary, Origin.CANARY, null))
-                .orElseGet(() -> adoptPublished(offer, null));
-        if (!reasons.isEmpty()) {
-            if (offer.canary().isPresent()) {
-                reject(offer.canary().get().revision(), Origin.CANARY, reasons);
-                adoptPublished(offer, rejection);
-            } else if (!offer.hasHead() && offer.published().entries().isEmpty() && current == null) {
-                missing = "nothing is published under " + settings.keys().root() + ": " + String.join("; ", reasons);
-            } else {
-                reject(offer.published().revision(), Origin.BACKEND, reasons);
-            }
-            if (stable != null && current != null && current.snapshot().origin() == Origin.CANARY) {
-                // The canary has ended, and the published revision is invalid or was deleted.
-                adopt(stable.content(), stable.snapshot().origin(), rejection);
-            }
-            // A codec or a validator may depend on something that is unavailable for a while.
-            nextAttempt.set(attempts.next(), this::evaluate);
+        if (!tryCanaryThenPublished(offer)) {
+            returnToSnapshotBeforeCanary();
+            selectAgainLater();
             if (!isSearching && needsEarlierRevision()) {
-                isSearching = true;
-                search(offer, withLastGoodFile(offer.earlier()).iterator());
+                searchEarlierRevisions(offer);
             }
         }
-        listener.onDecided();
-        if (current != null) {
-            firstDecision.complete(true);
-        }
+        reportDecision();
     }
 
+    /** Chooses a value while the backend has not answered. The defaults never stand in for a file that is refused. */
+    void selectWithoutBackend(Optional<Content> lastGoodFile) {
+        lastGoodFile.ifPresentOrElse(this::tryFile, this::tryDefaults);
+    }
+
+    // ---- Choices 1 and 2: the canary and the published revision
+
+    /** Returns whether one of the two is now current. */
+    private boolean tryCanaryThenPublished(Offer offer) {
+        nextAttempt.cancel();
+        if (offer.canary().isEmpty()) {
+            return tryPublished(offer);
+        }
+        return tryCanary(offer.canary().get()) || tryPublishedInsteadOfCanary(offer);
+    }
+
+    private boolean tryCanary(Content canary) {
+        List<String> problems = adopt(canary, Origin.CANARY, null);
+        if (!problems.isEmpty()) {
+            reject(canary.revision(), Origin.CANARY, problems);
+        }
+        return problems.isEmpty();
+    }
+
+    /** Keeps the canary as the reported rejection, whether the published revision is valid or not. */
+    private boolean tryPublishedInsteadOfCanary(Offer offer) {
+        boolean isAdopted = adoptPublished(offer, rejection).isEmpty();
+        if (isAdopted) {
+            // The canary is still the first choice.
+            selectAgainLater();
+        }
+        return isAdopted;
+    }
+
+    private boolean tryPublished(Offer offer) {
+        List<String> problems = adoptPublished(offer, null);
+        if (problems.isEmpty()) {
+            return true;
+        }
+        if (!offer.hasHead() && offer.published().entries().isEmpty() && current == null) {
+            // The instance is waiting for the first publish, which is no rejection.
+            missing = "nothing is published under " + settings.keys().root() + ": " + String.join("; ", problems);
+        } else {
+            reject(offer.published().revision(), Origin.BACKEND, problems);
+        }
+        return false;
+    }
+
+    /** Works as {@link #adopt} does, but also refuses a configuration that is unreadable or was deleted. */
     private List<String> adoptPublished(Offer offer, @Nullable Rejection remaining) {
         if (!offer.problems().isEmpty()) {
             return offer.problems();
@@ -275,78 +240,123 @@ final class ConfigSelector<T> {
                 : adopt(offer.published(), Origin.BACKEND, remaining);
     }
 
-    /** Returns whether the snapshot is missing, or comes from an ended canary, or from a file that may be outdated. */
-    private boolean needsEarlierRevision() {
-        Origin origin = current == null ? null : current.snapshot().origin();
-        return origin != Origin.BACKEND && !(origin == Origin.LAST_GOOD_FILE && hasSearched);
+    // ---- Choice 3: the snapshot that the instance has
+
+    /** Leaves a canary that has ended. Any other snapshot stays current. */
+    private void returnToSnapshotBeforeCanary() {
+        if (beforeCanary != null && current != null && current.snapshot().origin() == Origin.CANARY) {
+            adopt(beforeCanary.content(), beforeCanary.snapshot().origin(), rejection);
+        }
     }
 
-    private List<Earlier> withLastGoodFile(List<Earlier> history) {
-        List<Earlier> all = new ArrayList<>(history);
+    // ---- Choice 4: an earlier revision
+
+    private boolean needsEarlierRevision() {
+        if (current == null) {
+            return true;
+        }
+        return switch (current.snapshot().origin()) {
+            case BACKEND -> false;
+            // The history may have a valid revision that is newer than the file.
+            case LAST_GOOD_FILE -> !hasSearched;
+            case CANARY, DEFAULTS -> true;
+        };
+    }
+
+    /** Reads the history and the file one revision at a time, the newest first, and adopts the first valid one. */
+    private void searchEarlierRevisions(Offer refused) {
+        isSearching = true;
+        List<Earlier> all = new ArrayList<>(refused.earlier());
         listener.readLastGoodFile()
                 .ifPresent(kept ->
                         all.add(new Earlier(kept.revision(), Origin.LAST_GOOD_FILE, () -> completedFuture(kept))));
         all.sort(Comparator.comparingLong(Earlier::revision).reversed());
-        return all;
+        tryNextEarlier(refused, all.iterator());
     }
 
-    /** Adopts the first valid one of some revisions. If a read fails, the next attempt repeats the search. */
-    private void search(Offer refused, Iterator<Earlier> revisions) {
+    private void tryNextEarlier(Offer refused, Iterator<Earlier> revisions) {
         if (!revisions.hasNext()) {
-            isSearching = false;
-            hasSearched = true;
+            finishSearch();
             firstDecision.complete(false);
             return;
         }
         Earlier next = revisions.next();
-        next.reader()
-                .get()
-                .whenCompleteAsync(
-                        (content, failure) -> {
-                            boolean isDamaged =
-                                    failure != null && Failures.cause(failure) instanceof InvalidConfigException;
-                            if (!refused.equals(newest) || !needsEarlierRevision() || (failure != null && !isDamaged)) {
-                                isSearching = false;
-                            } else if (isDamaged
-                                    || !adopt(content, next.origin(), rejection).isEmpty()) {
-                                search(refused, revisions);
-                            } else {
-                                isSearching = false;
-                                hasSearched = true;
-                                // Reports the rejection, also if nothing is published any more.
-                                evaluate();
-                            }
-                        },
-                        executor);
+        CompletableFuture<Content> read = next.reader().get();
+        read.whenCompleteAsync(
+                (content, failure) -> {
+                    boolean isObsolete = !refused.equals(newest) || !needsEarlierRevision();
+                    boolean isDamaged = failure != null && Failures.cause(failure) instanceof InvalidConfigException;
+                    boolean hasReadFailed = failure != null && !isDamaged;
+                    if (isObsolete || hasReadFailed) {
+                        // The next selection starts a new search if it needs one.
+                        isSearching = false;
+                    } else if (!isDamaged
+                            && adopt(content, next.origin(), rejection).isEmpty()) {
+                        onEarlierAdopted(refused);
+                    } else {
+                        tryNextEarlier(refused, revisions);
+                    }
+                },
+                executor);
     }
 
-    /**
-     * Returns the answer to a publisher: whether a candidate would become current.
-     *
-     * @param published is present if the publisher also asks which part of the change this instance uses
-     */
-    String answerTo(ConfigEntries candidate, Optional<ConfigEntries> published) {
-        List<String> problems = new ArrayList<>();
-        ChangeUse.Decoded after = decode(candidate, problems);
-        return InstanceEntry.answer(
-                candidate,
-                problems,
-                after.usage(),
-                current == null ? Set.of() : current.snapshot().ignoredKeys(),
-                published.map(before -> InstanceEntry.describe(
-                        ChangeUse.between(decode(before, new ArrayList<>()), after), before.differenceTo(candidate))));
+    private void onEarlierAdopted(Offer refused) {
+        finishSearch();
+        // Update the rejection: now that the instance has a snapshot, a missing configuration counts as deleted.
+        if (!tryCanaryThenPublished(refused)) {
+            selectAgainLater();
+        }
+        reportDecision();
     }
 
-    private ChangeUse.Decoded decode(ConfigEntries entries, List<String> problems) {
-        KeyUsage usage = new KeyUsage();
-        try {
-            return new ChangeUse.Decoded(
-                    entries, usage, Optional.of(settings.codec().decode(entries, usage)));
-        } catch (InvalidConfigException e) {
-            problems.addAll(e.problems());
-            return new ChangeUse.Decoded(entries, usage, Optional.empty());
+    private void finishSearch() {
+        isSearching = false;
+        hasSearched = true;
+    }
+
+    // ---- Without the backend: the last good file and the defaults
+
+    private void tryFile(Content content) {
+        if (newest == null) {
+            List<String> reasons = adopt(content, Origin.LAST_GOOD_FILE, null);
+            if (!reasons.isEmpty()) {
+                reject(content.revision(), Origin.LAST_GOOD_FILE, reasons);
+                nextAttempt.set(attempts.next(), () -> tryFile(content));
+            }
+            listener.onDecided();
         }
     }
+
+    /** Reports a last good file that cannot be read. */
+    void rejectFile(String reason) {
+        reject(0, Origin.LAST_GOOD_FILE, List.of(reason));
+        listener.onDecided();
+    }
+
+    private void tryDefaults() {
+        if (settings.codec().hasDefaults()) {
+            decodeDefaults().ifPresent(listener::onDefaults);
+        }
+    }
+
+    /** Returns the defaults as a snapshot if they are complete and valid. */
+    private Optional<ConfigSnapshot<T>> decodeDefaults() {
+        try {
+            T value = settings.codec().decode(ConfigEntries.EMPTY);
+            return Optional.of(new ConfigSnapshot<>(
+                    value,
+                    0,
+                    Origin.DEFAULTS,
+                    Set.of(),
+                    Set.of(),
+                    Set.of(),
+                    settings.clock().instant()));
+        } catch (InvalidConfigException e) {
+            return Optional.empty();
+        }
+    }
+
+    // ---- Steps that the choices share
 
     /**
      * Makes a revision current. Returns the reasons if it is invalid.
@@ -355,7 +365,7 @@ final class ConfigSelector<T> {
      */
     private List<String> adopt(Content content, Origin origin, @Nullable Rejection remaining) {
         if (current != null && current.snapshot().origin() != Origin.CANARY) {
-            stable = current;
+            beforeCanary = current;
         }
         if (current != null && current.content().equals(content)) {
             rejection = remaining;
@@ -404,6 +414,93 @@ final class ConfigSelector<T> {
         if (!isKnown) {
             rejection = refused;
             listener.onRejected(refused);
+        }
+    }
+
+    private void selectAgainLater() {
+        nextAttempt.set(attempts.next(), this::select);
+    }
+
+    private void reportDecision() {
+        listener.onDecided();
+        if (current != null) {
+            firstDecision.complete(true);
+        }
+    }
+
+    // ---- Queries
+
+    /** Returns why the newest state is not current; empty if it is. */
+    Optional<Rejection> rejection() {
+        return Optional.ofNullable(rejection);
+    }
+
+    /**
+     * Returns the future that completes when the first state of the backend, or an earlier revision, is current, or
+     * when none of them is valid. Any thread may call it, and complete the future to end the wait.
+     */
+    CompletableFuture<Boolean> firstDecision() {
+        return firstDecision;
+    }
+
+    /** Names an origin in a message. */
+    static String describe(Origin origin) {
+        return switch (origin) {
+            case BACKEND -> "the backend";
+            case LAST_GOOD_FILE -> "the last good file";
+            case CANARY -> "a canary";
+            case DEFAULTS -> "the defaults";
+        };
+    }
+
+    /** Returns why no state has become current; empty if none was offered. */
+    Optional<String> whyNoSnapshot() {
+        return rejection()
+                .map(refused -> "revision " + refused.revision() + " from " + describe(refused.origin())
+                        + " was refused: " + String.join("; ", refused.reasons()))
+                .or(() -> Optional.ofNullable(missing));
+    }
+
+    /** Returns the current snapshot for a new listener, to which all keys are new. */
+    Optional<ConfigSnapshot<T>> asFirstSnapshot() {
+        return Optional.ofNullable(current)
+                .map(adopted -> copyOf(
+                        adopted.snapshot(),
+                        adopted.snapshot().origin(),
+                        adopted.content().entries().keys()));
+    }
+
+    /** Returns a snapshot with another origin and other changed keys. */
+    static <T> ConfigSnapshot<T> copyOf(ConfigSnapshot<T> old, Origin origin, Set<String> changedKeys) {
+        return new ConfigSnapshot<>(
+                old.value(), old.revision(), origin, changedKeys, old.ignoredKeys(), old.restartKeys(), old.loadedAt());
+    }
+
+    /**
+     * Returns the answer to a publisher: whether a candidate would become current.
+     *
+     * @param published is present if the publisher also asks which part of the change this instance uses
+     */
+    String answerTo(ConfigEntries candidate, Optional<ConfigEntries> published) {
+        List<String> problems = new ArrayList<>();
+        ChangeUse.Decoded after = decode(candidate, problems);
+        return InstanceEntry.answer(
+                candidate,
+                problems,
+                after.usage(),
+                current == null ? Set.of() : current.snapshot().ignoredKeys(),
+                published.map(before -> InstanceEntry.describe(
+                        ChangeUse.between(decode(before, new ArrayList<>()), after), before.differenceTo(candidate))));
+    }
+
+    private ChangeUse.Decoded decode(ConfigEntries entries, List<String> problems) {
+        KeyUsage usage = new KeyUsage();
+        try {
+            return new ChangeUse.Decoded(
+                    entries, usage, Optional.of(settings.codec().decode(entries, usage)));
+        } catch (InvalidConfigException e) {
+            problems.addAll(e.problems());
+            return new ChangeUse.Decoded(entries, usage, Optional.empty());
         }
     }
 }

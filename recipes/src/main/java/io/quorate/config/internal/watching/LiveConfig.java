@@ -253,7 +253,7 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
         });
     }
 
-    /** Uses the last good file, or the defaults if there is none. They never stand in for a file that is refused. */
+    /** Lets the selector choose without the backend, at most once and only if the backend has not answered. */
     private void fallBack() {
         if (hasFallenBack || offers.state() != null) {
             return;
@@ -261,11 +261,9 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
         hasFallenBack = true;
         try {
             Optional<Content> kept = readFile();
-            kept.ifPresent(selector::offerFile);
-            if (kept.isEmpty() && settings.codec().hasDefaults() && !isClosed()) {
-                defaults = selector.defaults();
-                defaults.ifPresent(
-                        any -> log.info("Configuration '{}' uses its defaults until the backend answers", name()));
+            // A closed watcher reads no file, which does not mean that there is none.
+            if (kept.isPresent() || !isClosed()) {
+                selector.selectWithoutBackend(kept);
             }
         } catch (IOException | RuntimeException e) {
             selector.rejectFile(LastGoodConfig.reason(e));
@@ -387,6 +385,12 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
             } finally {
                 fileGate.leave();
             }
+        }
+
+        @Override
+        public void onDefaults(ConfigSnapshot<T> snapshot) {
+            defaults = Optional.of(snapshot);
+            log.info("Configuration '{}' uses its defaults until the backend answers", name());
         }
 
         @Override
