@@ -4,18 +4,15 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.quorate.Commit;
-import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
 import io.quorate.SessionId;
 import io.quorate.config.ConfigPublisher.Canary;
 import io.quorate.config.ConfigPublisher.Publication;
-import io.quorate.config.ConfigPublisher.Status;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.config.ConfigRefusedException;
 import io.quorate.config.ConfigUpdate;
-import io.quorate.config.InvalidConfigException;
 import io.quorate.config.RolloutPlan;
 import io.quorate.config.RolloutWithdrawnException;
 import io.quorate.config.UpdateParts;
@@ -23,29 +20,19 @@ import io.quorate.config.internal.storage.ConfigStore;
 import io.quorate.config.internal.storage.ConfigTree;
 import io.quorate.config.internal.storage.Head;
 import io.quorate.config.internal.storage.InstanceEntry;
-import io.quorate.config.internal.storage.OrderlyStops;
 import io.quorate.config.internal.storage.PublisherCall;
 import io.quorate.internal.Durations;
 import io.quorate.recipe.Failures;
-import io.quorate.recipe.Projection;
 import io.quorate.recipe.SerialExecutor;
 import io.quorate.recipe.Timer;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.Watch;
-import io.quorate.spi.WatchBatch;
-import io.quorate.spi.WatchListener;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -56,12 +43,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs one rollout on one session. The new revision is a canary: only chosen instances run it. Each stage is an
- * ordinary publish that gives it to further instances. The stage then bakes, which is to wait while they stay healthy.
+ * Runs one rollout on one session. The new revision is a canary: only chosen instances run it. The canary counts only
+ * while an entry of this session exists, the <i>marker</i>. The methods are in the order of the steps:
  *
- * <p>The canary counts only while an entry of this session exists, the marker. So a failed stage, a cancelled call and
- * the death of the publisher all withdraw it in the same way: that entry disappears. A failed stage first writes its
- * reason into the head, the entry that names the published revision and the canary.
+ * <ol>
+ *   <li>Start: create the marker, watch the instances, and publish the canary to those of the first stage.
+ *   <li>Run the stages. Each gives the canary to more instances and then <i>bakes</i>: it waits while they stay
+ *       healthy. If one of them shuts down in an orderly way, the stage begins again with a replacement.
+ *   <li>Promote the canary to all instances if each stage has passed. Otherwise withdraw it.
+ *   <li>Clean up, whatever has happened. A failure in step 1 leads directly here.
+ * </ol>
+ *
+ * <p>A rollout ends early in three ways, and each removes the marker:
+ *
+ * <ul>
+ *   <li>A stage fails, for example because {@link #requireStageHealthy} finds a failed health check. The remaining
+ *       stages are skipped, {@link #withdraw} records the reason, and the caller gets a
+ *       {@link RolloutWithdrawnException}.
+ *   <li>The caller cancels. That fails the current wait or publish. After step 1, this leads to {@link #withdraw} too,
+ *       which then records no reason and does not wait for the instances. A promotion that was already sent may still
+ *       succeed.
+ *   <li>The publisher dies. The marker disappears with its session.
+ * </ul>
  *
  * <p>Confined to its own serial executor.
  */
@@ -80,21 +83,10 @@ final class RolloutRun {
     private final Executor executor = new SerialExecutor("the rollout of a configuration", Runnable::run);
     private final Timer timer;
     private final ErrorWatch errors;
-    private final List<Watch> watches = new ArrayList<>();
+    private final RolloutView view;
 
     /** Fails when a watch ends. */
     private final CompletableFuture<Boolean> watching = new CompletableFuture<>();
-
-    private final SortedMap<Key, InstanceEntry> instances = new TreeMap<>();
-
-    /** All instances that were seen, for the names of those that disappear. */
-    private final Set<Instance> known = new TreeSet<>(
-            Comparator.comparingLong(instance -> instance.session().value()));
-
-    private Head head = Head.NONE;
-
-    /** How many of the two watches, on the tree and on the instances, still lack their first batch. */
-    private int missingWatches = 2;
 
     /** Tests the condition that the rollout waits for. */
     private Runnable onChange = () -> {};
@@ -110,9 +102,6 @@ final class RolloutRun {
      */
     private Witnesses witnesses = Witnesses.NONE;
 
-    /** The instances that have announced their shutdown, by adding their session to the marker's value. */
-    private OrderlyStops stops = OrderlyStops.NONE;
-
     RolloutRun(
             ConfigStore store, ConfigUpdate update, RolloutPlan plan, PublisherCall call, Consumer<String> progress) {
         this.store = store;
@@ -123,229 +112,149 @@ final class RolloutRun {
         this.marker = store.newKey(ConfigTree.ROLLOUT);
         this.question = store.newKey(ConfigTree.COUNTS);
         this.timer = new Timer(store.session(), executor);
+        this.view = new RolloutView(store, marker, executor, () -> onChange.run(), watching::completeExceptionally);
         this.errors = new ErrorWatch(store.session(), question, plan, executor, this::users, () -> onChange.run());
     }
 
     CompletableFuture<Publication> begin() {
-        return store.session()
-                .commit(Commit.builder()
-                        .createOwned(marker, null)
-                        .createOwned(question, null)
-                        .build())
-                .thenComposeAsync(created -> watch(), executor)
-                .thenComposeAsync(
-                        ready -> publish(update, Optional.of(plan.stages().get(0)), false), executor)
+        return createMarker()
+                .thenComposeAsync(created -> startWatching(), executor)
+                .thenComposeAsync(ready -> publishToFirstStage(), executor)
                 .thenComposeAsync(first -> first.isChange() ? continueAfter(first) : completedFuture(first), executor)
-                .whenCompleteAsync(
-                        (published, failure) -> {
-                            errors.close();
-                            watches.forEach(Watch::close);
-                            store.release(marker);
-                            store.release(question);
-                        },
-                        executor)
+                .whenCompleteAsync((published, failure) -> cleanUp(), executor)
                 // A cancelled future would skip the clean-up above, so the caller gets a copy.
                 .copy();
     }
 
     private CompletableFuture<Publication> continueAfter(Publication first) {
         revision = first.revision();
-        first.check().ifPresent(check -> progress.accept("revision " + revision + ": " + check));
-        if (!witnesses.unused().isEmpty()) {
-            progress.accept("no instance uses, and so none tries: " + String.join(", ", witnesses.unused()));
-        }
-        CompletableFuture<?> stages = replacingStopped(plan.stages().get(0), bake(), Set.of());
-        for (RolloutPlan.Stage target : plan.stages().subList(1, plan.stages().size())) {
-            stages = stages.thenComposeAsync(
-                    done -> replacingStopped(
-                            target, widen(target).thenComposeAsync(widened -> bake(), executor), Set.of()),
-                    executor);
-        }
-        return stages.handleAsync((done, failure) -> failure == null ? promote() : withdraw(failure), executor)
+        reportFirstCheck(first);
+        return runStages()
+                .handleAsync((done, failure) -> failure == null ? promote() : withdraw(failure), executor)
                 .thenCompose(result -> result)
                 .thenApplyAsync(
                         last -> new Publication(last.revision(), true, last.check(), Optional.of(errors.evidence())),
                         executor);
     }
 
+    // ---- 1. Start
+
+    private CompletableFuture<?> createMarker() {
+        return store.session()
+                .commit(Commit.builder()
+                        .createOwned(marker, null)
+                        .createOwned(question, null)
+                        .build());
+    }
+
+    private CompletableFuture<Boolean> startWatching() {
+        view.start();
+        return await(ChronoUnit.FOREVER.getDuration(), view::isLoaded);
+    }
+
+    private CompletableFuture<Publication> publishToFirstStage() {
+        return publish(update, Optional.of(plan.stages().get(0)), false);
+    }
+
+    private void reportFirstCheck(Publication first) {
+        first.check().ifPresent(check -> progress.accept("revision " + revision + ": " + check));
+        if (!witnesses.unused().isEmpty()) {
+            progress.accept("no instance uses, and so none tries: " + String.join(", ", witnesses.unused()));
+        }
+    }
+
+    // ---- 2. Run the stages
+
+    private CompletableFuture<?> runStages() {
+        // The instances of the first stage have the canary already.
+        CompletableFuture<?> stages = repeatAfterStop(plan.stages().get(0), bake(), Set.of());
+        for (RolloutPlan.Stage target : plan.stages().subList(1, plan.stages().size())) {
+            stages = stages.thenComposeAsync(done -> runStage(target), executor);
+        }
+        return stages;
+    }
+
+    private CompletableFuture<Boolean> runStage(RolloutPlan.Stage target) {
+        CompletableFuture<?> stage = widen(target).thenComposeAsync(widened -> bake(), executor);
+        return repeatAfterStop(target, stage, Set.of());
+    }
+
     private CompletableFuture<Publication> widen(RolloutPlan.Stage target) {
         return publish(promotion(), Optional.of(target), true);
     }
 
-    /**
-     * Repeats a stage if an instance stops in an orderly way.
-     *
-     * @param stopped the instances that have stopped in this stage so far
-     */
-    private CompletableFuture<Boolean> replacingStopped(
-            RolloutPlan.Stage target, CompletableFuture<?> stage, Set<SessionId> stopped) {
-        return unlessStopped(stage.thenApply(done -> true), () -> {
-            List<SessionId> gone = baked.stream().filter(stops::contains).toList();
-            Set<SessionId> all = new HashSet<>(stopped);
-            all.addAll(gone);
-            String event = gone.stream().map(session -> nameOf(session, known)).collect(Collectors.joining(", "))
-                    + " has stopped";
-            if (all.size() > allowedStops(witnesses.all().size() + stopped.size())) {
-                throw new StageFailure(
-                        event + "; with " + all.size() + " stops in one stage, the change may be the cause");
-            }
-            progress.accept(event + "; the stage begins again");
-            Witnesses before = witnesses;
-            CompletableFuture<?> again = widen(target)
-                    .thenComposeAsync(
-                            replaced -> {
-                                List<String> lost = witnesses.lostSince(before);
-                                if (!lost.isEmpty()) {
-                                    throw new StageFailure("no instance is left that uses " + String.join(", ", lost));
-                                }
-                                baked = List.of();
-                                return bake();
-                            },
-                            executor);
-            return replacingStopped(target, again, all);
-        });
-    }
-
-    /**
-     * Limits the stops in one stage. The new value may make instances shut themselves down, and unlimited replacement
-     * would then stop all of them, one after the other.
-     */
-    private int allowedStops(int users) {
-        return Math.max(users < 4 ? 1 : 2, baked.size() / 4);
-    }
-
-    /** Continues in another way if the only failure is the absence of an instance that has announced its stop. */
-    private <T> CompletableFuture<T> unlessStopped(CompletableFuture<T> work, Supplier<CompletableFuture<T>> instead) {
-        return work.exceptionallyComposeAsync(
-                failure -> {
-                    SessionId absent = Failures.cause(failure) instanceof StageFailure stage ? stage.absent() : null;
-                    if (absent == null) {
-                        return failedFuture(failure);
-                    }
-                    // Read the marker again: the instance's absence may be noticed before the watch reports its
-                    // announcement.
-                    return store.tree()
-                            .thenComposeAsync(
-                                    tree -> {
-                                        stops = tree.stops(marker.name());
-                                        return stops.contains(absent) ? instead.get() : failedFuture(failure);
-                                    },
-                                    executor);
-                },
-                executor);
-    }
-
-    /** An instance that stops now needs no replacement, because it has had its bake time. */
-    private CompletableFuture<Publication> publishToAll() {
-        return unlessStopped(publish(promotion(), Optional.empty(), true), this::publishToAll);
-    }
-
-    private CompletableFuture<Publication> promote() {
-        return publishToAll()
-                .thenComposeAsync(published -> report(true).thenApply(done -> published), executor)
-                .exceptionallyComposeAsync(
-                        failure -> Failures.cause(failure) instanceof OutcomeUnknownException
-                                ? failedFuture(failure)
-                                : withdraw(failure),
-                        executor);
-    }
-
-    private ConfigUpdate promotion() {
-        ConfigUpdate promotion = ConfigUpdate.promote(revision);
-        return UpdateParts.of(update).checkTimeout().map(promotion::checkWithin).orElse(promotion);
-    }
-
-    private CompletableFuture<Publication> publish(
-            ConfigUpdate stage, Optional<RolloutPlan.Stage> size, boolean continues) {
-        PublishRequest request =
-                new PublishRequest(stage.requireAnswer(), size.map(CanaryTarget.Share::new), marker.name(), continues);
-        Publish publish = new Publish(store, request, call);
-        return publish.begin()
-                .thenApplyAsync(
-                        published -> {
-                            witnesses = publish.witnesses();
-                            return published;
-                        },
-                        executor);
-    }
-
     /** Waits until the instances of the canary run it, and then for the time that they must stay healthy. */
     private CompletableFuture<?> bake() {
-        List<SessionId> chosen = head.canary().map(Canary::instances).orElse(List.of());
+        List<SessionId> chosen = view.head().canary().map(Canary::instances).orElse(List.of());
         // A stage that adds no instance has nothing to test.
         if (!chosen.isEmpty() && baked.containsAll(chosen)) {
             return completedFuture(true);
         }
         baked = chosen;
-        return await(plan.applyTimeout(), () -> {
-                    requireSound(false);
-                    return late().isEmpty();
-                })
+        return awaitApplied()
                 .thenComposeAsync(
                         isApplied -> {
-                            if (!isApplied) {
-                                throw new StageFailure(names(late()) + " did not apply it within "
-                                        + Durations.format(plan.applyTimeout()));
-                            }
-                            List<InstanceEntry> unchecked = onCanary()
-                                    .filter(entry -> entry.has(InstanceEntry.Health.NO_CHECK))
-                                    .toList();
-                            progress.accept("running on " + names(onCanary().toList())
-                                    + (unchecked.isEmpty() ? "" : "; no health check on " + names(unchecked)));
-                            errors.beginStage(revision);
-                            return await(plan.bakeTime(), () -> {
-                                requireSound(true);
-                                return false;
-                            });
+                            requireAppliedInTime(isApplied);
+                            reportRunning();
+                            return observeForBakeTime();
                         },
                         executor)
-                .thenComposeAsync(done -> endStage(), executor);
+                .thenComposeAsync(done -> awaitLastRequestCounts().thenRunAsync(this::judgeStage, executor), executor);
     }
 
-    /** Waits for the last request counts of a stage, and reports its outcome. */
-    private CompletableFuture<?> endStage() {
+    private CompletableFuture<Boolean> awaitApplied() {
+        return await(plan.applyTimeout(), () -> {
+            requireStageHealthy(/* isApplied= */ false);
+            return late().isEmpty();
+        });
+    }
+
+    private void requireAppliedInTime(boolean isApplied) {
+        if (!isApplied) {
+            throw new StageFailure(names(late()) + " did not apply it within " + Durations.format(plan.applyTimeout()));
+        }
+    }
+
+    private void reportRunning() {
+        List<InstanceEntry> unchecked = onCanary()
+                .filter(entry -> entry.has(InstanceEntry.Health.NO_CHECK))
+                .toList();
+        progress.accept("running on " + names(onCanary().toList())
+                + (unchecked.isEmpty() ? "" : "; no health check on " + names(unchecked)));
+    }
+
+    /** Only a failure ends this wait early. */
+    private CompletableFuture<Boolean> observeForBakeTime() {
+        errors.beginStage(revision);
+        return await(plan.bakeTime(), () -> {
+            requireStageHealthy(/* isApplied= */ true);
+            return false;
+        });
+    }
+
+    private CompletableFuture<Boolean> awaitLastRequestCounts() {
         errors.askLastTime();
         return await(ErrorWatch.INTERVAL, () -> {
-                    requireSound(true);
-                    return errors.isAnswered();
-                })
-                .thenRunAsync(
-                        () -> {
-                            String evidence = errors.endStage().summary();
-                            requireSound(true);
-                            progress.accept("no problem for " + Durations.format(plan.bakeTime()) + "; " + evidence);
-                        },
-                        executor);
+            requireStageHealthy(/* isApplied= */ true);
+            return errors.isAnswered();
+        });
     }
 
-    /** Returns the instances that use the change. The requests of another application say nothing about it. */
-    private List<InstanceEntry> users() {
-        Set<SessionId> users = Set.copyOf(witnesses.all());
-        return instances.values().stream()
-                .filter(entry -> users.contains(entry.instance().session()))
-                .toList();
-    }
-
-    private Stream<InstanceEntry> onCanary() {
-        return instances.values().stream()
-                .filter(entry -> baked.contains(entry.instance().session()));
-    }
-
-    private List<InstanceEntry> late() {
-        return onCanary()
-                .filter(entry -> entry.instance().revision() != revision || entry.has(InstanceEntry.Health.PENDING))
-                .toList();
+    private void judgeStage() {
+        String evidence = errors.endStage().summary();
+        requireStageHealthy(/* isApplied= */ true);
+        progress.accept("no problem for " + Durations.format(plan.bakeTime()) + "; " + evidence);
     }
 
     /** Throws if the stage has failed. {@code isApplied} says that all its instances have begun to run the canary. */
-    private void requireSound(boolean isApplied) {
-        if (!head.rollout().equals(marker.name())) {
-            throw new StageFailure(head.withdrawn().getOrDefault(revision, Head.ENDED_BY_OPERATOR));
+    private void requireStageHealthy(boolean isApplied) {
+        if (!view.head().rollout().equals(marker.name())) {
+            throw new StageFailure(view.head().withdrawn().getOrDefault(revision, Head.ENDED_BY_OPERATOR));
         }
-        List<Instance> present = status().instances().stream()
-                .filter(instance -> !stops.contains(instance.session()))
+        List<Instance> present = view.status().instances().stream()
+                .filter(instance -> !view.hasAnnouncedStop(instance.session()))
                 .toList();
-        requireSound(revision, baked, isApplied, present, known);
+        requireSound(revision, baked, isApplied, present, view.known());
         errors.problem().ifPresent(reason -> {
             throw new StageFailure(reason);
         });
@@ -365,6 +274,7 @@ final class RolloutRun {
             List<Instance> present,
             Collection<Instance> known) {
         for (Instance instance : present) {
+            // An instance reports a failed health check as its problem.
             Optional<String> problem = instance.refusal()
                     .filter(refusal -> refusal.revision() == revision)
                     .map(refusal -> "refuses it: " + refusal.reason())
@@ -384,14 +294,25 @@ final class RolloutRun {
         });
     }
 
-    private static String nameOf(SessionId session, Collection<Instance> known) {
-        return known.stream()
-                .filter(instance -> instance.session().equals(session))
-                .map(Instance::owner)
-                .findFirst()
-                .orElse(session.toString());
+    // ---- 3. Promote or withdraw
+
+    /** Publishes the revision to all instances. Withdraws it if that fails, unless it may have been published. */
+    private CompletableFuture<Publication> promote() {
+        return publishToAll()
+                .thenComposeAsync(published -> report(true).thenApply(done -> published), executor)
+                .exceptionallyComposeAsync(
+                        failure -> Failures.cause(failure) instanceof OutcomeUnknownException
+                                ? failedFuture(failure)
+                                : withdraw(failure),
+                        executor);
     }
 
+    /** An instance that stops now needs no replacement, because it has had its bake time. */
+    private CompletableFuture<Publication> publishToAll() {
+        return unlessStopped(publish(promotion(), Optional.empty(), true), this::publishToAll);
+    }
+
+    /** Records the reason, removes the marker, and waits until the instances have left the canary. */
     private CompletableFuture<Publication> withdraw(Throwable failure) {
         errors.close();
         RolloutWithdrawnException withdrawn = explain(Failures.cause(failure));
@@ -400,24 +321,23 @@ final class RolloutRun {
                 .exceptionally(notRecorded -> false)
                 .thenCompose(recorded -> store.release(marker))
                 .thenComposeAsync(released -> lastHead(), executor)
-                .thenComposeAsync(
-                        last -> {
-                            // Until the entry was gone, an operator could promote the canary.
-                            boolean isPublished = last.history().contains(revision);
-                            progress.accept(isPublished ? "an operator has promoted it" : withdrawn.reason());
-                            return report(isPublished)
-                                    .thenCompose(done -> isPublished
-                                            ? completedFuture(
-                                                    new Publication(revision, true, Optional.empty(), Optional.empty()))
-                                            : failedFuture(withdrawn));
-                        },
-                        executor);
+                .thenComposeAsync(last -> finishWithdrawal(last, withdrawn), executor);
+    }
+
+    private CompletableFuture<Publication> finishWithdrawal(Head last, RolloutWithdrawnException withdrawn) {
+        // Until the marker was gone, an operator could promote the canary.
+        if (last.history().contains(revision)) {
+            progress.accept("an operator has promoted it");
+            return report(true).thenApply(done -> new Publication(revision, true, Optional.empty(), Optional.empty()));
+        }
+        progress.accept(withdrawn.reason());
+        return report(false).thenCompose(done -> failedFuture(withdrawn));
     }
 
     /** The watch of an expired session may have missed a promotion, so the next session reads the head. */
     private CompletableFuture<Head> lastHead() {
         if (store.session().state() != SessionState.EXPIRED) {
-            return completedFuture(head);
+            return completedFuture(view.head());
         }
         return store.context()
                 .call(next -> next.snapshot(store.keys().root()))
@@ -443,27 +363,91 @@ final class RolloutRun {
         Predicate<Instance> hasFollowed = instance -> isPublished
                 ? instance.revision() >= revision || instance.refusal().isPresent()
                 : instance.revision() != revision;
-        return await(plan.applyTimeout(), () -> status().instances().stream().allMatch(hasFollowed))
+        return await(
+                        plan.applyTimeout(),
+                        () -> view.status().instances().stream().allMatch(hasFollowed))
                 .handleAsync(
                         (done, failure) -> {
-                            progress.accept(failure == null ? outcome + "; " + status() : outcome);
+                            progress.accept(failure == null ? outcome + "; " + view.status() : outcome);
                             return true;
                         },
                         executor);
     }
 
-    private Status status() {
-        return new Status(
-                head.published(),
-                instances.values().stream().map(InstanceEntry::instance).toList(),
-                head.canary());
+    // ---- 4. Clean up
+
+    private void cleanUp() {
+        errors.close();
+        view.close();
+        store.release(marker);
+        store.release(question);
     }
 
-    private static String names(List<InstanceEntry> entries) {
-        return entries.stream().map(entry -> entry.instance().owner()).sorted().collect(Collectors.joining(", "));
+    // ---- If an instance of the canary shuts down in an orderly way
+
+    /**
+     * Repeats a stage if an instance stops in an orderly way.
+     *
+     * @param stopped the instances that have stopped in this stage so far
+     */
+    private CompletableFuture<Boolean> repeatAfterStop(
+            RolloutPlan.Stage target, CompletableFuture<?> stage, Set<SessionId> stopped) {
+        return unlessStopped(stage.thenApply(done -> true), () -> repeatStage(target, stopped));
     }
 
-    /** Completes with true once a condition holds, or with false after a time. Fails if the condition throws. */
+    private CompletableFuture<Boolean> repeatStage(RolloutPlan.Stage target, Set<SessionId> stopped) {
+        List<SessionId> gone = baked.stream().filter(view::hasAnnouncedStop).toList();
+        Set<SessionId> all = new HashSet<>(stopped);
+        all.addAll(gone);
+        String event =
+                gone.stream().map(session -> nameOf(session, view.known())).collect(Collectors.joining(", "))
+                        + " has stopped";
+        if (all.size() > allowedStops(witnesses.all().size() + stopped.size())) {
+            throw new StageFailure(event + "; with " + all.size() + " stops in one stage, the change may be the cause");
+        }
+        progress.accept(event + "; the stage begins again");
+        Witnesses before = witnesses;
+        CompletableFuture<?> again = widen(target).thenComposeAsync(replaced -> bakeAgain(before), executor);
+        return repeatAfterStop(target, again, all);
+    }
+
+    private CompletableFuture<?> bakeAgain(Witnesses before) {
+        List<String> lost = witnesses.lostSince(before);
+        if (!lost.isEmpty()) {
+            throw new StageFailure("no instance is left that uses " + String.join(", ", lost));
+        }
+        baked = List.of();
+        return bake();
+    }
+
+    /**
+     * Limits the stops in one stage. The new value may make instances shut themselves down, and unlimited replacement
+     * would then stop all of them, one after the other.
+     */
+    private int allowedStops(int users) {
+        return Math.max(users < 4 ? 1 : 2, baked.size() / 4);
+    }
+
+    /** Continues in another way if the only failure is the absence of an instance that has announced its stop. */
+    private <T> CompletableFuture<T> unlessStopped(CompletableFuture<T> work, Supplier<CompletableFuture<T>> instead) {
+        return work.exceptionallyComposeAsync(
+                failure -> {
+                    SessionId absent = Failures.cause(failure) instanceof StageFailure stage ? stage.absent() : null;
+                    if (absent == null) {
+                        return failedFuture(failure);
+                    }
+                    return view.<T>afterReadingStops(
+                            () -> view.hasAnnouncedStop(absent) ? instead.get() : failedFuture(failure));
+                },
+                executor);
+    }
+
+    // ---- Shared by the steps
+
+    /**
+     * Tests a condition now and after each change. Completes with true once it holds, or with false after a time. Fails
+     * if the condition throws, if the call is cancelled, or if a watch ends.
+     */
     private CompletableFuture<Boolean> await(Duration time, BooleanSupplier condition) {
         CompletableFuture<Boolean> result = call.untilEnd(new CompletableFuture<>());
         watching.whenComplete((never, failure) -> result.completeExceptionally(failure));
@@ -481,46 +465,52 @@ final class RolloutRun {
         return result.whenCompleteAsync((done, failure) -> timer.cancel(), executor);
     }
 
-    private CompletableFuture<Boolean> watch() {
-        Projection<SortedMap<Key, Entry>> tree = Projection.entries();
-        follow(store.keys().root(), batch -> {
-            ConfigTree next = new ConfigTree(store.keys().root(), tree.apply(batch));
-            head = next.head();
-            stops = next.stops(marker.name());
-        });
-        follow(
-                store.keys().instances(),
-                batch -> batch.changes().forEach(change -> {
-                    instances.remove(change.key());
-                    if (change instanceof WatchBatch.Change.Put put) {
-                        InstanceEntry.parse(put.entry()).ifPresent(entry -> {
-                            instances.put(entry.key(), entry);
-                            known.add(entry.instance());
-                        });
-                    }
-                }));
-        return await(ChronoUnit.FOREVER.getDuration(), () -> missingWatches == 0);
+    private CompletableFuture<Publication> publish(
+            ConfigUpdate stage, Optional<RolloutPlan.Stage> size, boolean continues) {
+        PublishRequest request =
+                new PublishRequest(stage.requireAnswer(), size.map(CanaryTarget.Share::new), marker.name(), continues);
+        Publish publish = new Publish(store, request, call);
+        return publish.begin()
+                .thenApplyAsync(
+                        published -> {
+                            witnesses = publish.witnesses();
+                            return published;
+                        },
+                        executor);
     }
 
-    private void follow(Key key, Consumer<WatchBatch> view) {
-        watches.add(store.session().watch(key, Watch.Scope.SUBTREE, new WatchListener() {
-            @Override
-            public void onBatch(WatchBatch batch) {
-                executor.execute(() -> {
-                    try {
-                        view.accept(batch);
-                    } catch (InvalidConfigException e) {
-                        onEnd(e);
-                    }
-                    missingWatches -= batch.initial() ? 1 : 0;
-                    onChange.run();
-                });
-            }
+    private ConfigUpdate promotion() {
+        ConfigUpdate promotion = ConfigUpdate.promote(revision);
+        return UpdateParts.of(update).checkTimeout().map(promotion::checkWithin).orElse(promotion);
+    }
 
-            @Override
-            public void onEnd(QuorateException cause) {
-                watching.completeExceptionally(cause);
-            }
-        }));
+    /** Returns the instances that use the change. The requests of another application say nothing about it. */
+    private List<InstanceEntry> users() {
+        Set<SessionId> users = Set.copyOf(witnesses.all());
+        return view.instances()
+                .filter(entry -> users.contains(entry.instance().session()))
+                .toList();
+    }
+
+    private Stream<InstanceEntry> onCanary() {
+        return view.instances().filter(entry -> baked.contains(entry.instance().session()));
+    }
+
+    private List<InstanceEntry> late() {
+        return onCanary()
+                .filter(entry -> entry.instance().revision() != revision || entry.has(InstanceEntry.Health.PENDING))
+                .toList();
+    }
+
+    private static String nameOf(SessionId session, Collection<Instance> known) {
+        return known.stream()
+                .filter(instance -> instance.session().equals(session))
+                .map(Instance::owner)
+                .findFirst()
+                .orElse(session.toString());
+    }
+
+    private static String names(List<InstanceEntry> entries) {
+        return entries.stream().map(entry -> entry.instance().owner()).sorted().collect(Collectors.joining(", "));
     }
 }
