@@ -71,7 +71,7 @@ public final class LockCycles {
         LockLease lease = holder.grant.join();
         requests.clear();
         now = now.plus(work);
-        for (Timer timer : timers) {
+        for (Timer timer : List.copyOf(timers)) {
             if (timer.due.compareTo(now) <= 0 && timers.remove(timer)) {
                 timer.action.run();
             }
