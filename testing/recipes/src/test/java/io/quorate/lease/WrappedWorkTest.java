@@ -50,7 +50,7 @@ final class WrappedWorkTest extends ModelClients {
         HTTP_CLIENT
     }
 
-    /** What the task does with the outermost wrapper's future. */
+    /** The task's use of the outermost wrapper's future. */
     enum Use {
         RETURNS_IT,
         RETURNS_A_LATER_STAGE
