@@ -17,8 +17,8 @@ public final class BackendUnavailableException extends QuorateException {
         /** None of the backend's servers answered. */
         UNREACHABLE,
         /**
-         * Too few of the backend's servers are available to form a majority, or the database is a read-only standby.
-         * Retry later.
+         * Too few of the backend's servers are available to form a majority. On PostgreSQL, the database is a read-only
+         * standby, or could not confirm that it has replicated a commit. Retry later.
          */
         NO_QUORUM,
         /** The backend refuses requests because it is overloaded. Retry later, at a lower rate. */

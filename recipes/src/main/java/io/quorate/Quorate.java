@@ -174,14 +174,17 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns this client's circuit breaker of the given name, and creates it on first use. Breakers with the same
-     * name, backend and namespace coordinate their trial calls, which test whether a failing service has recovered.
+     * Returns this client's circuit breaker of the given name, and creates it on first use. The breaker stops your
+     * application from calling a service that keeps failing. Clients that use the same breaker name, backend and
+     * namespace take turns to test whether the service has recovered.
      *
      * <p>A new breaker gets the default options or, in Spring, the options from the application's properties. To pass
      * other options, use {@link CircuitBreaker#of}.
      *
-     * <p>When the client creates its first breaker, this method can block while it reads whether an operator has forced
-     * any breaker open or closed. {@link CircuitBreaker#of} describes the time limit.
+     * <p>This method can block when the client creates its first breaker. An operator can force breakers open or
+     * closed, and the client first reads those instructions from the backend. It waits at most for the
+     * {@linkplain Builder#operationTimeout operation timeout}, or for one second if it is disconnected. If the backend
+     * has not answered by then, you still get a working breaker.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -503,8 +506,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      *       operation timeout}.
      *   <li>Other running threads that still hold locks get up to half of the operation timeout to release them. To
      *       tell those threads to stop, the client marks the leases that {@code acquire} returned as lost.
-     *   <li>Any other work on the client's threads, such as a callback, gets the rest of the operation timeout, counted
-     *       from the start of this call.
+     *   <li>Any other work on the client's threads, such as a callback, may finish until one operation timeout has
+     *       passed since the start of this call.
      * </ul>
      *
      * <p>You can call this method from any thread, and more than once. If you call it from a callback, a task or an

@@ -5,8 +5,8 @@ import static io.quorate.internal.Printable.printable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base class of Quorate's exceptions, which are all unchecked. Each message says what happened and what to do next.
- * {@link #outcome()} says whether the failed operation may have taken effect:
+ * The base class of the unchecked exceptions with which Quorate reports a failed operation. Each message says what
+ * happened and what to do next. {@link #outcome()} says whether the failed operation may have taken effect:
  *
  * <pre>{@code
  * try {

@@ -11,8 +11,8 @@ import java.time.Duration;
  * Says when and where a member writes backups of all its namespaces. Pass the schedule to
  * {@link MemberOptions.Builder#backups}, and add the dependency {@code quorate-backup}.
  *
- * @param directory the directory for the backup files, which members may share. Choose another volume than that of the
- *     member's data, so that one failed disk does not destroy both
+ * @param directory the directory for the backup files, which members may share. Keep the backups and the member's data
+ *     on different volumes, so that one failed disk does not destroy both
  * @param interval the time from one backup to the next; 1 second to 30 days
  * @param keep how many of its backup files the member keeps; 1 to 1,000
  */

@@ -484,23 +484,32 @@ public final class EnsembleMember implements AutoCloseable {
      * Adds a member to the running ensemble, and returns a future that completes when the new member has become a
      * voting member. Before it may vote, the new member copies all data from the leader.
      *
-     * <p>You start the new member yourself, before or after this call. Give it an empty directory and the addresses of
-     * all members, and turn its {@code bootstrap} option off.
+     * <p>Call this method on an existing voting member. The call does not start the new member, so start its process
+     * yourself, before or after the call. Give the new member an empty directory and the addresses of all members, and
+     * leave its {@code bootstrap} option off.
      *
-     * <p>If the ensemble already has a member with this id, the call changes the address of that member. So to replace
-     * a machine, stop the old process, call this method, and start the new process. The ensemble changes the address of
-     * a running member only if that member answers at the new address.
+     * <p>You can also use this method to move an existing member to another machine. Stop the old process, call this
+     * method with the member's id and its new address, and start the new process. If the old process is still running,
+     * the ensemble refuses the change, unless that member answers at the new address.
      *
-     * <p>The ensemble adds or removes one member at a time, and the change waits while there is no quorum. The ensemble
-     * refuses the change if a member that you added earlier cannot vote yet, or if too few members would be up to date
-     * to form a quorum. It also refuses if you call this method on an {@linkplain #addObserverAsync observer} or on a
-     * removed member. The future then fails with an {@link IllegalStateException} that says what to do.
+     * <p>The ensemble adds or removes one member at a time. Without a quorum, the future stays incomplete until the
+     * quorum is back. If the ensemble refuses the change, the future fails with an {@link IllegalStateException} that
+     * says what to do. The usual reasons are:
      *
-     * @param id the member's id. For a new member, use the smallest free id
-     * @param address {@code host:port} or {@code [IPv6]:port}. The string may be empty if the ensemble already knows
-     *     the address, or if the options of all members contain it. With mutual TLS, the certificate of the new member
-     *     must have this host as a subject alternative name. That is not required if this member's
-     *     {@link MemberSecurity.MutualTls#principals()} already has an entry for the new member
+     * <ul>
+     *   <li>A member that you added earlier has not become a voting member yet.
+     *   <li>The ensemble would have more than seven voting members.
+     *   <li>After the change, too few members would be up to date to form a quorum.
+     *   <li>You called this method on an {@linkplain #addObserverAsync observer} or on a removed member.
+     * </ul>
+     *
+     * <p>With mutual TLS, the new member's certificate must list the host in {@code address} as a subject alternative
+     * name. Alternatively, list the new member in the {@link MemberSecurity.MutualTls#principals()} of the member on
+     * which you call this method.
+     *
+     * @param id the id of the member to add or move. For a new member, use the smallest free id
+     * @param address that member's address, as {@code host:port} or {@code [IPv6]:port}. You may pass an empty string
+     *     if the ensemble already knows the address, or if every member has it in {@link MemberOptions#members()}
      * @throws IllegalArgumentException if the id or the address cannot be used
      * @throws IllegalStateException if this member is closed
      */
@@ -542,10 +551,11 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Adds a member as {@link #addMemberAsync} does, and waits until it has become a voting member.
+     * Adds a member as {@link #addMemberAsync} does, and waits until it has become a voting member. This method does
+     * not start the new member, so start its process before or during the call.
      *
-     * @param timeout the maximum time to wait. After that the ensemble may still add the member; remove it if you do
-     *     not want that
+     * @param timeout the maximum time to wait. The ensemble may still add the member after a timeout. If you no longer
+     *     want the member, call {@link #removeMember}
      * @throws IllegalArgumentException if the id or the address cannot be used
      * @throws IllegalStateException if the ensemble refuses the change, or this member is closed
      * @throws BackendUnavailableException if the new member does not become a voting member in time

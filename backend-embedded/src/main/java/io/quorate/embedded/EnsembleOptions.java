@@ -227,9 +227,9 @@ public final class EnsembleOptions {
 
         /**
          * Sets how many bytes of log records trigger a snapshot, even if {@link #snapshotRecords} is not reached. The
-         * value must be positive, and the default is 16 MiB. The effective limit is this value or half the size of the
-         * member's state, whichever is larger. The log keeps up to twice that many bytes, so that a member that lags a
-         * little can catch up without copying a snapshot.
+         * value must be positive, and the default is 16 MiB. If half the size of the member's state is larger, that
+         * size applies instead. The log keeps up to twice that many bytes, so that a member that lags a little can
+         * catch up without copying a snapshot. A member takes a snapshot earlier if its log uses too much of the heap.
          */
         public Builder snapshotBytes(long value) {
             this.snapshotBytes = value;

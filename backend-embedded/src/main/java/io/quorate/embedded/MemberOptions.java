@@ -513,8 +513,9 @@ public final class MemberOptions {
 
         /**
          * Sets how many bytes of log records trigger a snapshot, even if {@link #snapshotRecords} is not reached. The
-         * value must be positive, and the default is 16 MiB. The effective limit is this value or half the size of the
-         * member's state, whichever is larger. After a restart, the member replays about that many bytes of its log.
+         * value must be positive, and the default is 16 MiB. If half the size of the member's state is larger, that
+         * size applies instead. After a restart, the member replays about that many bytes of its log. The member takes
+         * a snapshot earlier if its log uses too much of the heap.
          */
         public Builder snapshotBytes(long value) {
             common.snapshotBytes(value);

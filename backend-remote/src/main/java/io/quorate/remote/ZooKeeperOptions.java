@@ -409,9 +409,12 @@ public final class ZooKeeperOptions {
         }
 
         /**
-         * Sets the path below which this backend stores all its entries. The default is the root. Backends that access
-         * the same entries must have exactly the same namespace. Otherwise they use separate bookkeeping nodes, and one
-         * backend may not notice that another has deleted and recreated an entry.
+         * Sets the path below which this backend stores all its entries. The default is the root.
+         *
+         * <p>Give all clients that share data exactly the same namespace. For example, if one client uses
+         * {@code /shop}, do not let another client change the entries below {@code /shop} from the root namespace.
+         * Quorate keeps track of deleted and recreated entries separately for each namespace. So a write that requires
+         * an unchanged entry could succeed although the other client has replaced that entry.
          */
         public Builder namespace(Key value) {
             this.namespace = value;

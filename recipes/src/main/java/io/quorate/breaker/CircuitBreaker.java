@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Each instance of your application has its own breaker.</b> The breaker is normally <i>closed</i>, and lets all
  * calls pass. It <i>opens</i> when {@linkplain CircuitBreakerOptions.Builder#failureRateThreshold too many} of this
- * instance's calls fail, and then rejects calls. If this instance's calls succeed, its breaker stays closed, unless an
- * operator forces the breaker open with an <i>override</i>.
+ * instance's calls fail, and then rejects calls. You can also make it open after
+ * {@linkplain CircuitBreakerOptions.Builder#consecutiveFailureThreshold consecutive} failures. If this instance's calls
+ * succeed, its breaker stays closed, unless an operator forces the breaker open with an <i>override</i>.
  *
  * <p>The breaker stays open for the {@linkplain CircuitBreakerOptions.Builder#waitDurationInOpenState wait duration}.
  * After that, your next call starts a <i>trial</i>:

@@ -438,7 +438,7 @@ public final class CircuitBreakerOptions {
         /**
          * Sets the time after which an unfinished trial call counts as a failure; 1 millisecond to 365 days, 3 seconds
          * by default. The breaker does not stop the call. If the call succeeds later, the breaker still closes, unless
-         * the call was {@linkplain #slowCallDurationThreshold slow}.
+         * the call has also exceeded {@link #slowCallDurationThreshold}.
          */
         public Builder trialTimeout(Duration value) {
             this.trialTimeout = requireNonNull(value, "trialTimeout");

@@ -102,8 +102,8 @@ public interface ConfigPublisher {
      *     current. Read the configuration again, and decide whether you still want the update
      * @throws InvalidConfigException if a key to remove does not exist, or the history no longer has the revision to
      *     roll back to. Also thrown if the stored configuration is damaged, or was written by a newer version of
-     *     Quorate. Also thrown if a <i>canary</i> (a revision for only some instances) is still active, or if you
-     *     request a canary for instances that are not running
+     *     Quorate. Also thrown if an active <i>canary</i> (a revision for only some instances) blocks the update, or if
+     *     you request a canary for instances that are not running
      * @throws TimeoutExceededException if the backend did not answer in time, and nothing was or will be published
      * @throws OutcomeUnknownException if the backend did not confirm the write. The update may have been published. If
      *     not, the write can still take effect later, until the configuration changes or this client's session ends

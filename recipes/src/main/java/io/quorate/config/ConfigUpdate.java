@@ -182,8 +182,8 @@ public final class ConfigUpdate {
     }
 
     /**
-     * Returns a copy of this update that may contain the given key even if no running instance knows the key. Use this
-     * method to publish a setting before you deploy the release that reads it.
+     * Returns a copy of this update that is allowed to set the given key even if no running instance knows the key. Use
+     * this method to publish a setting before you deploy the release that reads it.
      *
      * @param key a key, or a slash-separated path within a document. All keys nested below it are allowed too
      */

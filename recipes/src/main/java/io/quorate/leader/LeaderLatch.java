@@ -51,8 +51,8 @@ public interface LeaderLatch extends Candidate {
     Leadership await() throws InterruptedException;
 
     /**
-     * Waits until this latch leads, and throws if it does not lead within the given time. Only one instance leads, so
-     * the call times out in all other instances. If that is not an error for you, use {@link #tryAwait}.
+     * Waits until this latch leads, and throws if it does not lead within the given time. So the call times out if
+     * another instance leads for that whole time. If that is not an error for you, use {@link #tryAwait}.
      *
      * @throws TimeoutExceededException if the latch does not lead within {@code atMost}; the latch stays in the queue
      * @throws IllegalStateException if the latch is not started, has failed, or is closed before or during the call. If

@@ -43,8 +43,8 @@ public interface Leadership extends Lease {
     Subscription onStop(Runnable callback);
 
     /**
-     * Gives up the leadership without closing the candidate. The candidate moves to the back of the queue, so it leads
-     * again if no other candidate is waiting. This method does nothing if the leadership has already ended.
+     * Gives up the leadership without closing the candidate. By default, the candidate moves to the back of the queue,
+     * so it leads again if no other candidate is waiting. This method does nothing if the leadership has already ended.
      *
      * <p>A {@link LeaderLatch} releases the leadership during this call, and waits for the backend's confirmation as
      * {@link io.quorate.lease.LockLease#close()} does. A {@link LeaderElection} asks its task to stop, and releases the

@@ -52,6 +52,9 @@ import org.slf4j.Logger;
  *   other state  the task returns or throws                  DONE       removes the ticket
  * </pre>
  *
+ * <p>With {@code finishOnClose}, a close first leaves the task RUNNING for up to the close timeout. {@code cutShort}
+ * shortens the time in STOPPING to at most {@link #LAST_TIMEOUT}.
+ *
  * <p>The term is over when its lease has ended, and its task is DONE or ABANDONED. {@link #afterTerm} then decides
  * whether this candidate joins the queue again.
  *
@@ -109,7 +112,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     private enum TaskState {
         /** The task runs, or is about to begin. */
         RUNNING,
-        /** The task was asked to stop, and has the close timeout to do so. */
+        /** The task was asked to stop, and normally has the close timeout to do so. */
         STOPPING,
         /** The task has ignored the request to stop. It still keeps the other candidates waiting. */
         OVERDUE,

@@ -36,10 +36,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #acquire()} returns a lease that you close yourself.
  * </ul>
  *
- * <p><b>Nested calls.</b> {@link #run}, {@link #tryRun} and {@link #call} are re-entrant: inside one of them, the same
- * thread can take the same lock again through the same client. The nested calls share one {@linkplain Lease#token()
- * fencing token}, and the outermost call releases the lock. A thread that holds a write lock can also take the matching
- * read lock. Semaphores, {@code acquire}, {@code tryAcquire} and {@code callAsync} are never re-entrant.
+ * <p><b>Nested calls.</b> Except on semaphores, {@link #run}, {@link #tryRun} and {@link #call} are re-entrant: inside
+ * one of them, the same thread can take the same lock again through the same client. The nested calls share one
+ * {@linkplain Lease#token() fencing token}, and the outermost call releases the lock. A thread that holds a write lock
+ * can also take the matching read lock. The methods {@code acquire}, {@code tryAcquire} and {@code callAsync} are never
+ * re-entrant.
  *
  * <p><b>Waiting.</b> Callers wait in a queue, and get the lock in the order in which they asked for it. A waiter keeps
  * its place if the connection is lost. If its session ends, the waiter joins the queue again with a new session. If a
@@ -63,7 +64,7 @@ public interface Acquirable<L extends LockLease> {
      * thread acquires an exclusive lock twice, the second call waits until the first lease is closed.
      *
      * @throws InterruptedException if the thread is interrupted while it waits
-     * @throws BackendUnavailableException if no session could be opened
+     * @throws BackendUnavailableException if the client has no session with the backend, and could not open one
      * @throws IllegalStateException if this thread already holds the lock through a re-entrant method such as
      *     {@code run}, and would wait for itself
      */
@@ -90,12 +91,13 @@ public interface Acquirable<L extends LockLease> {
      * @param atMost how long to wait for other callers, counted from the start of this call; with zero or less, the
      *     client tries once, as {@link #tryAcquire()} does
      * @throws InterruptedException if the thread is interrupted while it waits
-     * @throws LockBusyException if other callers still hold the lock or wait for it after {@code atMost}
+     * @throws LockBusyException if {@code atMost} has passed, and another caller still holds the lock or is ahead of
+     *     you in the queue
      * @throws TimeoutExceededException if the backend did not answer; its cause is a
      *     {@link BackendUnavailableException}
-     * @throws BackendUnavailableException if no session could be opened
-     * @throws IllegalStateException if {@code atMost} is positive, and this thread would wait for itself because it
-     *     holds the lock through a re-entrant method such as {@code run}
+     * @throws BackendUnavailableException if the client has no session with the backend, and could not open one
+     * @throws IllegalStateException if this thread would wait for itself, because it already holds the lock through a
+     *     re-entrant method such as {@code run}. This applies only if {@code atMost} is positive
      */
     L acquire(Duration atMost) throws InterruptedException;
 
@@ -106,7 +108,7 @@ public interface Acquirable<L extends LockLease> {
      * @return the lease, or empty if other callers hold the lock or wait for it
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
-     * @throws BackendUnavailableException if no session could be opened
+     * @throws BackendUnavailableException if the client has no session with the backend, and could not open one
      */
     Optional<L> tryAcquire() throws InterruptedException;
 
@@ -116,7 +118,7 @@ public interface Acquirable<L extends LockLease> {
      * @return the lease, or empty if the backend has confirmed that other callers hold the lock or wait for it
      * @throws InterruptedException if the thread is interrupted while it waits
      * @throws TimeoutExceededException if the backend did not answer
-     * @throws BackendUnavailableException if no session could be opened
+     * @throws BackendUnavailableException if the client has no session with the backend, and could not open one
      */
     default Optional<L> tryAcquire(Duration atMost) throws InterruptedException {
         try {
@@ -142,13 +144,13 @@ public interface Acquirable<L extends LockLease> {
      *     check and close the resulting read lease
      * @throws E if the task throws it. If the lease was also lost, you get {@link OwnershipLostException} instead
      * @throws InterruptedException if the thread is interrupted while it waits, or if the task throws it
-     * @throws LockBusyException if other callers still hold the lock or wait for it after {@code atMost}; the task has
-     *     not begun
+     * @throws LockBusyException if {@code atMost} has passed, and another caller still holds the lock or is ahead of
+     *     you in the queue; the task has not begun
      * @throws TimeoutExceededException if the backend did not answer; the task has not begun
      * @throws OwnershipLostException if the lease was lost before the task ended; Quorate does not undo what the task
      *     has done
      * @throws IllegalStateException if this thread holds the read lock and asks for the write lock
-     * @throws BackendUnavailableException if no session could be opened
+     * @throws BackendUnavailableException if the client has no session with the backend, and could not open one
      */
     default <E extends Exception> void run(Duration atMost, Action<? super L, E> task) throws E, InterruptedException {
         requireNonNull(task, "task");
@@ -195,7 +197,7 @@ public interface Acquirable<L extends LockLease> {
      * @throws TimeoutExceededException if the backend did not answer; the task has not begun
      * @throws OwnershipLostException if the lease was lost before the task ended; Quorate does not undo what the task
      *     has done
-     * @throws BackendUnavailableException if no session could be opened
+     * @throws BackendUnavailableException if the client has no session with the backend, and could not open one
      */
     default <E extends Exception> boolean tryRun(Duration atMost, Action<? super L, E> task)
             throws E, InterruptedException {

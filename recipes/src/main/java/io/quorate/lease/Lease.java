@@ -93,8 +93,8 @@ public interface Lease {
      * the lock has not passed to another client. This check does not depend on clocks, and it is safe even if your
      * process pauses.
      *
-     * <p>Such a commit can succeed even after the lease is lost, but only while the backend still lists you as the
-     * holder. That is safe, because the lock has not passed to another client yet.
+     * <p>Such a commit can succeed even after your client has reported the lease as lost, but only while the backend
+     * still lists you as the holder. That is safe, because the lock has not passed to another client yet.
      */
     Guard guard();
 

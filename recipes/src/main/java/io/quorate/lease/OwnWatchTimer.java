@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Delays the watches on a session's own tickets in one lock queue. Such a watch reports that an operator has deleted
  * the ticket. Most tickets leave before the delay ends, and never need one.
  *
- * <p>A ticket that arrives while the timer runs waits for the next round, so the session notices a deletion within
- * twice the delay. Confined to the session's event loop.
+ * <p>A ticket that arrives while the timer runs waits for the next round, so it gets its watch within twice the delay.
+ * If the session has many waiting tickets, {@link QueueTracker} watches only the oldest ones. Confined to the session's
+ * event loop.
  */
 final class OwnWatchTimer {
 

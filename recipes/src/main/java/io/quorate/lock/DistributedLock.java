@@ -56,11 +56,11 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
      * <p>The returned lock is re-entrant. On one thread, you can nest it with {@link #run}, {@link #tryRun},
      * {@link #call} and any other {@code asJavaLock()} of the same name and client.
      *
-     * <p>If the lock was lost while you held it, {@code unlock} throws {@link io.quorate.OwnershipLostException}:
-     * another holder may have worked at the same time. Before that, the lock reports the loss only if you take it again
-     * while you hold it. The {@code Lock} interface also gives you no fencing token to protect your writes. So prefer
-     * {@code run}. Like {@link LockLease#close()}, {@code unlock} waits up to one second for the backend to confirm the
-     * release.
+     * <p>If the lock was lost while you held it, the outermost {@code unlock} throws
+     * {@link io.quorate.OwnershipLostException}: another holder may have worked at the same time. Until then, you learn
+     * of the loss only if you make a nested attempt to lock. The {@code Lock} interface also gives you no fencing token
+     * to protect your writes. So prefer {@code run}. Like {@link LockLease#close()}, {@code unlock} waits up to one
+     * second for the backend to confirm the release.
      *
      * <p>{@code tryLock} returns false only if other threads or clients hold the lock or wait for it. If the backend
      * does not answer, {@code tryLock} throws the same exceptions as {@link #tryAcquire(java.time.Duration)}.

@@ -81,15 +81,19 @@ public interface DistributedReadWriteLock extends Contended {
         Guard guard();
 
         /**
-         * Turns this write lease into a read lease in one atomic step. The write lease ends when the call begins.
-         * Readers that wait directly behind you in the queue then get the lock too. However, if an enclosing call on
-         * your thread also holds the write lock, those readers keep waiting while it does.
+         * Turns your write lock into a read lock atomically, so that no other writer gets the lock in between. Finish
+         * writing first, because this write lease ends as soon as the call begins. After the downgrade, waiting readers
+         * share the lock with you, unless a writer is ahead of them in the queue.
          *
-         * <p>The read lease keeps your place in the queue and your fencing token. So the writers that wait behind you
-         * still have greater tokens.
+         * <p>The returned read lease has the same fencing token as this lease, so every later writer has a greater
+         * token.
          *
-         * <p>If the downgrade fails, the client gives up the lock. This lease is then lost, so {@code run} and
-         * {@code call} throw an {@link io.quorate.OwnershipLostException}.
+         * <p>If your thread has taken the write lock more than once, for example in nested calls of {@code run}, this
+         * method downgrades only this lease. Other readers cannot get the lock while an outer call still holds the
+         * write lock.
+         *
+         * <p>If the downgrade fails, the client gives up the lock. This lease is then lost. If you got the lease from
+         * {@code run} or {@code call}, that method throws an {@link io.quorate.OwnershipLostException}.
          *
          * @return the read lease, which you must close
          * @throws io.quorate.OwnershipLostException if this lease is lost

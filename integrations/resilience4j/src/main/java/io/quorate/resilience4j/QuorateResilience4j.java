@@ -9,8 +9,11 @@ import io.quorate.recipe.RecipeHost;
 
 /**
  * Connects Resilience4j's circuit breakers to those of the same name in other instances. Each breaker still opens and
- * closes by its own calls and settings. Open breakers take turns with their trials, but each permits its own after at
- * most three of its waits. All obey an operator's override.
+ * closes by its own calls and settings.
+ *
+ * <p>If the breaker is open in several instances, they take turns to make the trial calls. An instance that does not
+ * get a turn makes its own trial calls after at most three times its {@code waitDurationInOpenState}. If an operator
+ * overrides the breaker's state, the override applies to all instances.
  */
 @Incubating
 public final class QuorateResilience4j {

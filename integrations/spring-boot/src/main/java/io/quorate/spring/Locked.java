@@ -8,8 +8,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a bean method under a {@linkplain io.quorate.Quorate#lock lock}, so that one caller at a time runs it across all
- * instances of your application. The method runs on the calling thread.
+ * Runs a bean method under a {@linkplain io.quorate.Quorate#lock lock}. Calls with the same lock name run one at a
+ * time, across all instances of your application. The method runs on the calling thread.
  *
  * <pre>
  * &#64;Locked("orders/#{#id}")

@@ -58,7 +58,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>A stage fails, for example because {@link #requireStageHealthy} finds a failed health check. The remaining
- *       stages are skipped, {@link #withdraw} records the reason, and the caller gets a
+ *       stages are skipped, {@link #withdraw} records the reason, and the caller normally gets a
  *       {@link RolloutWithdrawnException}.
  *   <li>The caller cancels. That fails the current wait or publish. After step 1, this leads to {@link #withdraw} too,
  *       which then records no reason and does not wait for the instances. A promotion that was already sent may still

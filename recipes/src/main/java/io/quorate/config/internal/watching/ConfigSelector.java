@@ -43,16 +43,18 @@ import org.slf4j.Logger;
  *       copy of the last valid published revision. This also replaces a snapshot from that file, which may be outdated.
  * </ol>
  *
+ * <p>If none of them is valid, the current snapshot stays, even if it is a canary that has ended.
+ *
  * <p>Until the backend answers, {@link #selectWithoutBackend} takes the last good file, or the defaults if there is no
  * file.
  *
- * <p>If the first choice is invalid, the selector reports it as the {@link #rejection()}, and tries it again with a
- * backoff. A codec or a validator may depend on something that is unavailable for a while.
+ * <p>If the canary or the published revision is invalid, the selector reports it as the {@link #rejection()}, and tries
+ * it again with a backoff. A codec or a validator may depend on something that is unavailable for a while.
  *
  * <p>The selector also answers publishers that ask whether this instance would accept an update.
  *
- * <p>Confined to the callback executor of the watcher, except for {@link #rejection()} and {@link #whyNoSnapshot()}. If
- * the user's code throws, only the step that called it fails.
+ * <p>Confined to the callback executor of the watcher, except for {@link #rejection()}, {@link #whyNoSnapshot()} and
+ * {@link #firstDecision()}. If the user's code throws, only the step that called it fails.
  */
 final class ConfigSelector<T> {
 

@@ -26,15 +26,16 @@ public final class Fault implements AutoCloseable {
     }
 
     /**
-     * Ends the fault. Only the first call has an effect.
+     * Ends the fault, and waits for the backend and its clients to recover. Only the first call has an effect.
      *
-     * <p>This method waits up to 10 seconds for the running members to serve clients again. It also waits until each
-     * client has reconnected or knows that its session has expired, except for clients that are still paused or cut
-     * off.
+     * <p>This method first waits up to 10 seconds for the ensemble's healthy members to serve clients again. If they
+     * do, it then waits until each client has reconnected or has learned that its session has expired. It skips clients
+     * that are still paused or cut off. If a client does not answer for 5 seconds, or a callback blocks for 1 second,
+     * this method logs a warning and stops waiting for it.
      *
-     * <p>This method does not wait for members or clients while another network fault between members is active, or
-     * while half or more of the members are unhealthy. See {@link Faults} for the other cases in which it stops
-     * waiting.
+     * <p>Other faults that are still active can prevent the recovery. So this method does not wait for the recovery if
+     * messages between members are still blocked or delayed, or if half or more of the members are unhealthy. A member
+     * is unhealthy if it is stopped, is paused or has a full disk.
      */
     public void heal() {
         if (healed.compareAndSet(false, true)) {

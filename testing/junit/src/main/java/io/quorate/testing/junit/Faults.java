@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each method waits for the direct effects that its documentation names, so you can assert them at once. It does not
  * wait for effects that follow only after a timeout. The method also waits until the clients have run the callbacks
- * that the fault triggers. If you have opened a client yourself, this applies only once you have passed that client to
- * a method of this class. A callback may itself inject a fault.
+ * that the fault triggers. If you have opened a client yourself, the methods wait for its callbacks only once you have
+ * passed that client to one of them. A callback may itself inject a fault.
  *
  * <p>No method waits for a paused client, for your application's tasks and threads, or for ZooKeeper clients. If a
  * callback blocks for 1 second, or a session does not answer for 5 seconds, the method logs a warning and stops

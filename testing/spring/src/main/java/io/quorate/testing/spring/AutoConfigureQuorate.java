@@ -32,9 +32,11 @@ import org.springframework.test.context.TestPropertySource;
  * own properties set {@code quorate.uri} to a PostgreSQL URI. Each application context stores Quorate's data in its own
  * namespace, which is deleted when the context closes.
  *
- * <p>To keep tests away from production, startup fails if a file or an environment variable points the data source at a
- * remote PostgreSQL host. Startup also fails if Quorate would use a different PostgreSQL database than the test's
- * PostgreSQL data source. To skip both checks, set {@code quorate.uri} in the test's own properties.
+ * <p>To keep tests away from production, startup fails if a file or an environment variable sets
+ * {@code spring.datasource.url} to a remote PostgreSQL host, and the data source uses that host. This check does not
+ * cover a URL that you configure in another way. Startup also fails if Quorate would use a different PostgreSQL
+ * database than the test's PostgreSQL data source. To skip both checks, set {@code quorate.uri} in the test's own
+ * properties.
  *
  * <p>A test that does not run Quorate on PostgreSQL gets an in-memory backend with three members (replicas).
  *
