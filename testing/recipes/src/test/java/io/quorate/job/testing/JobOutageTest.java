@@ -208,8 +208,9 @@ final class JobOutageTest extends JobContract {
 
         fixture().stopService();
         for (int minute = 2; minute <= 5; minute++) {
+            // The job measures the age of its last run with the ticker, so the ticker must keep up with the clock.
+            pass(60);
             clock.set(minute(minute));
-            pass(10);
         }
         fixture().startService();
         pass(60);
