@@ -31,27 +31,28 @@ declare
     -- The oldest version whose clients these routines serve.
     v_oldest_client constant int := 1;
 
-    v_schema constant name := trim('"' from 'quorate');
-    v_former_role constant text := current_setting('role');
-    v_former_lock_timeout constant text := current_setting('lock_timeout');
-    v_former_path constant text := current_setting('search_path');
-    v_former_routines oid[];
+    v_schema constant pg_catalog.name := trim('"' from 'quorate');
+    v_former_role constant pg_catalog.text := pg_catalog.current_setting('role');
+    v_former_lock_timeout constant pg_catalog.text := pg_catalog.current_setting('lock_timeout');
+    v_former_path constant pg_catalog.text := pg_catalog.current_setting('search_path');
+    v_former_routines pg_catalog.oid[];
     v_installed int := 0;
 begin
+
+-- Another role may have put a function or an operator with a usual name into a schema of the caller's path.
+perform pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
 
 -- Instances that start together wait here for the first one.
 perform pg_advisory_xact_lock(hashtext('schema ' || v_schema));
 v_former_routines := array(
     select p.oid from pg_proc p join pg_namespace n on n.oid = p.pronamespace where n.nspname = v_schema);
 if exists (select from pg_proc where oid = any (v_former_routines) and proname = 'versions') then
-    v_installed := (select max(version) from pg_catalog.unnest(quorate.versions()) version);
+    v_installed := (select max(version) from unnest(quorate.versions()) version);
 end if;
 if v_installed >= v_version then
+    perform set_config('search_path', v_former_path, true);
     return;
 end if;
-
--- Another role may have put a function with a usual name into a schema of the caller's path.
-perform set_config('search_path', 'pg_catalog, pg_temp', true);
 
 \ir install/publications.sql
 \ir install/owner.sql
@@ -73,7 +74,7 @@ end if;
 
 -- The versions whose clients the schema can serve. The last one is its own.
 execute format('create or replace function quorate.versions() returns int[] language sql stable as %L',
-    format('select array(select generate_series(%s, %s))', v_oldest_client, v_version));
+    format('select array(select pg_catalog.generate_series(%s, %s))', v_oldest_client, v_version));
 
 \ir routines/rows.sql
 \ir routines/keys.sql

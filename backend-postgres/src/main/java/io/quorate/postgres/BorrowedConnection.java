@@ -36,10 +36,11 @@ final class BorrowedConnection implements AutoCloseable {
     private static final Logger log = BackendText.logger(BorrowedConnection.class);
 
     private static final String INSPECT = """
-            select pg_backend_pid(), string_agg(pg_catalog.format('set %s = 0', name), ';'),
-                string_agg(pg_catalog.format('set %s = %L', name, current_setting(name, true)), ';')
-            from pg_catalog.unnest(array['statement_timeout', 'idle_session_timeout', 'transaction_timeout']) name
-            where current_setting(name, true) <> '0'""";
+            select pg_catalog.pg_backend_pid(), pg_catalog.string_agg(pg_catalog.format('set %s = 0', name), ';'),
+                pg_catalog.string_agg(pg_catalog.format('set %s = %L', name, setting), ';')
+            from pg_catalog.unnest(array['statement_timeout', 'idle_session_timeout', 'transaction_timeout']) name,
+                pg_catalog.current_setting(name, true) setting
+            where setting operator(pg_catalog.<>) '0'""";
 
     /** The server's process, and the statements that lift and restore its timeouts, if it has any. */
     private record Server(

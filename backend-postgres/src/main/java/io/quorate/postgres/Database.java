@@ -8,7 +8,10 @@ import javax.sql.DataSource;
 /** The database of a backend: how to reach it, and where Quorate's tables are. */
 record Database(DataSource dataSource, PostgresOptions options, Ticker ticker) {
 
-    /** Replaces the default name of the schema in an SQL text. */
+    /**
+     * Replaces the default name of the schema in an SQL text. The text must name {@code pg_catalog} for each built-in
+     * function, operator and type, because another role may have put an overload into the connection's search path.
+     */
     String sql(String text) {
         return text.replaceAll("\\bquorate\\b", '"' + options.schema() + '"');
     }

@@ -31,8 +31,8 @@ final class OperatorQueries {
 
     private static final String KIND = "postgresql";
     private static final String STATUS =
-            "select *, case when pg_catalog.cardinality(obstacles) > 0 then quorate.blockers() end as blockers"
-                    + " from quorate.status()";
+            "select *, case when pg_catalog.cardinality(obstacles) operator(pg_catalog.>) 0"
+                    + " then quorate.blockers() end as blockers from quorate.status()";
     private static final String BLOCKERS = "select coalesce(quorate.blockers(), 'a table was locked')";
     private static final int MAX_WAITING = 100;
 
@@ -83,7 +83,7 @@ final class OperatorQueries {
         boolean hasSchema = new Schema(database, connection).checkExists();
         Duration latency = Duration.ofNanos(database.ticker().nanos() - beganNanos);
         if (!hasSchema) {
-            boolean isStandby = connection.queryRow(row -> row.getBoolean(1), "select pg_is_in_recovery()");
+            boolean isStandby = connection.queryRow(row -> row.getBoolean(1), "select pg_catalog.pg_is_in_recovery()");
             BackendView.Member server = BackendView.Member.of(KIND, isStandby ? Role.FOLLOWER : Role.STANDALONE);
             return new BackendView(KIND, !isStandby, List.of(server));
         }

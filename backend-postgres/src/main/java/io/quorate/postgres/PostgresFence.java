@@ -48,22 +48,26 @@ public final class PostgresFence {
 
     private static final String PROTECT = "select quorate.protect(?, ?, ?)";
     private static final String PROTECT_WITH_TIMEOUT =
-            PROTECT + ", set_config('idle_in_transaction_session_timeout', ?, true)";
+            PROTECT + ", pg_catalog.set_config('idle_in_transaction_session_timeout', ?, true)";
 
     /** Returns to the login role if the role of a SET ROLE may not call the function. Every connection may do that. */
     private static final String LEAVE_ROLE = """
-            select set_config('quorate_fence.role', current_setting('role'), true);
-            select set_config('role', 'none', true) where current_user <> session_user and not exists (
-                select from pg_proc p join pg_namespace n on n.oid = p.pronamespace
-                where n.nspname = trim('"' from 'quorate') and p.proname = 'protect'
-                    and has_schema_privilege(n.oid, 'usage') and has_function_privilege(p.oid, 'execute'));
+            select pg_catalog.set_config('quorate_fence.role', pg_catalog.current_setting('role'), true);
+            select pg_catalog.set_config('role', 'none', true)
+            where current_user operator(pg_catalog.<>) session_user and not exists (
+                select from pg_catalog.pg_proc p
+                join pg_catalog.pg_namespace n on n.oid operator(pg_catalog.=) p.pronamespace
+                where n.nspname operator(pg_catalog.=) trim('"' from 'quorate')
+                    and p.proname operator(pg_catalog.=) 'protect'
+                    and pg_catalog.has_schema_privilege(n.oid, 'usage')
+                    and pg_catalog.has_function_privilege(p.oid, 'execute'));
             """;
 
     private static final String RESTORE_ROLE =
-            "; select set_config('role', current_setting('quorate_fence.role'), true)";
+            "; select pg_catalog.set_config('role', pg_catalog.current_setting('quorate_fence.role'), true)";
 
     private static final String DATABASE_ID =
-            "select oid from pg_catalog.pg_database where datname = current_database()";
+            "select oid from pg_catalog.pg_database where datname operator(pg_catalog.=) pg_catalog.current_database()";
     private static final String SERVER_ID = "select system_identifier from pg_catalog.pg_control_system()";
 
     private final RecipeContext client;

@@ -33,21 +33,27 @@ final class Schema {
     private static final int OLDEST_SERVER = 14;
 
     private static final String INSPECT = """
-            select current_setting('server_version_num')::int / 10000, current_setting('server_encoding'),
-                pg_is_in_recovery(), current_database(),
-                (select min(proowner::regrole::text) from pg_proc
-                    where pronamespace = n.oid and proname in ('advance_epoch', 'versions')),
-                exists (select from pg_trigger join pg_class c on c.oid = tgrelid
-                    where relnamespace = n.oid and tgname = 'fence'),
-                exists (select from pg_subscription_rel join pg_class c on c.oid = srrelid where relnamespace = n.oid),
-                has_column_privilege('pg_subscription', 'subenabled', 'select')
-            from (select to_regnamespace(quote_ident(?))::oid) n (oid)""";
+            select pg_catalog.current_setting('server_version_num')::int, pg_catalog.current_setting('server_encoding'),
+                pg_catalog.pg_is_in_recovery(), pg_catalog.current_database(),
+                (select pg_catalog.min(proowner::pg_catalog.regrole::pg_catalog.text) from pg_catalog.pg_proc
+                    where pronamespace operator(pg_catalog.=) n.oid
+                        and proname operator(pg_catalog.=) any ('{advance_epoch, versions}')),
+                exists (select from pg_catalog.pg_trigger
+                    join pg_catalog.pg_class c on c.oid operator(pg_catalog.=) tgrelid
+                    where relnamespace operator(pg_catalog.=) n.oid and tgname operator(pg_catalog.=) 'fence'),
+                exists (select from pg_catalog.pg_subscription_rel
+                    join pg_catalog.pg_class c on c.oid operator(pg_catalog.=) srrelid
+                    where relnamespace operator(pg_catalog.=) n.oid),
+                pg_catalog.has_column_privilege('pg_catalog.pg_subscription', 'subenabled', 'select')
+            from (select pg_catalog.to_regnamespace(pg_catalog.quote_ident(?))::pg_catalog.oid) n (oid)""";
 
     /** A statement of its own, because Azure may deny the right to read {@code pg_subscription}. */
     private static final String IS_SUBSCRIPTION_ENABLED = """
-            select exists (select from pg_subscription_rel join pg_class c on c.oid = srrelid
-                join pg_subscription s on s.oid = srsubid
-                where relnamespace = to_regnamespace(quote_ident(?)) and subenabled)""";
+            select exists (select from pg_catalog.pg_subscription_rel
+                join pg_catalog.pg_class c on c.oid operator(pg_catalog.=) srrelid
+                join pg_catalog.pg_subscription s on s.oid operator(pg_catalog.=) srsubid
+                where relnamespace operator(pg_catalog.=) pg_catalog.to_regnamespace(pg_catalog.quote_ident(?))
+                    and subenabled)""";
 
     private static final String CHECK_SERVER = "select quorate.check_server()";
 
@@ -163,7 +169,7 @@ final class Schema {
     private Server inspect() throws SQLException {
         return connection.queryRow(
                 row -> new Server(
-                        row.getInt(1),
+                        row.getInt(1) / 10_000,
                         row.getString(2),
                         row.getBoolean(3),
                         row.getString(4),

@@ -1,10 +1,10 @@
 -- Continues as the role that owns all objects. A login may be temporary, so a new schema belongs to the group from
 -- which the login has the right to create it.
 declare
-    v_namespace oid := to_regnamespace('quorate');
-    v_parent_owner oid := coalesce((select nspowner from pg_namespace where oid = v_namespace),
+    v_namespace pg_catalog.oid := to_regnamespace('quorate');
+    v_parent_owner pg_catalog.oid := coalesce((select nspowner from pg_namespace where oid = v_namespace),
         (select datdba from pg_database where datname = current_database()));
-    v_owner name;
+    v_owner pg_catalog.name;
 begin
     if v_installed > 0 then
         select pg_get_userbyid(relowner) into v_owner from pg_class where oid = 'quorate.head'::regclass;

@@ -3,7 +3,7 @@
 if v_installed < v_tables_version
     and current_setting('quorate_subscribers.version', true) is distinct from v_version::text then
     declare
-        v_publications oid[] := array(
+        v_publications pg_catalog.oid[] := array(
             select oid from pg_publication where puballtables
             union all
             select prpubid from pg_publication_rel join pg_class c on c.oid = prrelid

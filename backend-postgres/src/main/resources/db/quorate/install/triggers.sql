@@ -7,7 +7,7 @@ if v_installed = 0 then
     create trigger single_head before insert on quorate.head for each row execute function quorate.keep_single_head();
 
     declare
-        v_table name;
+        v_table pg_catalog.name;
     begin
         foreach v_table in array '{head, sessions, session_ids, entries, watches, changes}'::name[] loop
             execute format('

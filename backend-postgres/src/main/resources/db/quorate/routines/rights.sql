@@ -1,7 +1,7 @@
 declare
-    v_routine regprocedure;
+    v_routine pg_catalog.regprocedure;
     -- The roles that could use the former version.
-    v_users text := (
+    v_users pg_catalog.text := (
         select string_agg(case grantee when 0 then 'public' else grantee::regrole::text end, ', ')
         from pg_proc, aclexplode(coalesce(proacl, acldefault('f', proowner)))
         where oid = any (v_former_routines) and proname = 'versions');

@@ -62,7 +62,8 @@ begin
     removed := v_ended.removed;
     commit and chain;
     if v_ended.channel is not null then
-        perform quorate.notify(v_ended.watchers, 2000), pg_catalog.pg_notify(v_ended.channel, p_session::text);
+        perform quorate.notify(v_ended.watchers, 2000),
+            pg_catalog.pg_notify(v_ended.channel, p_session::pg_catalog.text);
     end if;
     commit;
 end $$;

@@ -65,22 +65,6 @@ final class FirstUseTest extends ServerTest {
     }
 
     @Test
-    void clientCallsNoFunctionThatAnotherRoleHasPlanted() throws Exception {
-        for (String signature : List.of(
-                "array_remove(bigint[], bigint)",
-                "array_cat(bigint[], bigint[])",
-                "cardinality(bigint[])",
-                "unnest(text[])",
-                "unnest(int[])",
-                "format(text, text)",
-                "format(text, regprocedure)")) {
-            server.query("create function public." + signature + " returns int language sql as 'select 1 / 0'");
-        }
-
-        assertThat(client("a").lock("a").tryAcquire()).isPresent();
-    }
-
-    @Test
     void flywayCanTakeOverASchemaThatAClientHasCreated() throws Exception {
         LockLease lease = client("a").lock("a").acquire();
 

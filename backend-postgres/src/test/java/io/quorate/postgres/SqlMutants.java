@@ -33,9 +33,9 @@ final class SqlMutants {
             "(fillfactor|autovacuum_\\w+) = [\\d.]+,|when \\(%2\\$s\\)", "",
             "(?<=vacuum_truncate = )false", "true",
             "lock_not_available|deadlock_detected|disk_full", "no_data_found",
-            "set_config\\(['v].*?, true\\)", "''::text",
+            "(pg_catalog.)?set_config\\(['v].*?, true\\)", "''::text",
             "(?m)(?<=^| )(commit( and chain)?|(lock quorate|call |set transaction)[^;]*);", "null;",
-            "(perform (?!set_config)|execute format\\('(revoke|grant))[^;]*;", "null;");
+            "(perform (?!(pg_catalog.)?set_config)|execute format\\('(revoke|grant))[^;]*;", "null;");
 
     private final List<MatchResult> tokens;
     private final Set<Mutant> found = new TreeSet<>(
