@@ -20,6 +20,10 @@ import java.util.Set;
  * {@code losslessFailover} set the {@link PostgresOptions}. The driver gets {@code user}, {@code sslmode},
  * {@code sslrootcert}, {@code sslcert} and {@code sslkey}. For any other setting, create a {@link PostgresBackend} on a
  * data source.
+ *
+ * <p>The environment variables with which {@code psql} protects a connection, such as {@code PGSSLMODE} and
+ * {@code PGSSLROOTCERT}, apply unless the URI sets the same parameter. If the driver cannot give a protection that a
+ * variable demands, {@link #create} throws an {@link IllegalArgumentException} that names the variable.
  */
 @ForAuthors
 public final class PostgresBackendProvider implements BackendProvider {

@@ -31,8 +31,6 @@ final class PostgresUri {
 
     private static final String FORM = "postgresql://user@host:5432/database?schema=quorate";
     private static final Pattern SERVER = Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9._-]+)(?::([0-9]{1,5}))?");
-    private static final Set<String> SSL_MODES =
-            Set.of("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
     static final int DEFAULT_PORT = 5432;
     private static final String PASSWORD_ADVICE = "a password is refused, because URIs are logged;"
             + " set PGPASSWORD, use a .pgpass file, or name a file with the parameter passwordFile";
@@ -41,7 +39,9 @@ final class PostgresUri {
     private final DriverDataSource dataSource = new DriverDataSource();
     private final PostgresOptions options;
 
-    /** @throws IllegalArgumentException if the URI is malformed */
+    /**
+     * @throws IllegalArgumentException if the URI is malformed, or the environment demands an unsupported protection
+     */
     PostgresUri(URI uri, Function<String, @Nullable String> environment) {
         dataSource.setUser(environment.apply("PGUSER"));
         dataSource.setPassword(environment.apply("PGPASSWORD"));
@@ -51,6 +51,7 @@ final class PostgresUri {
             throw new IllegalArgumentException(
                     printable("not a PostgreSQL URI: " + e.getMessage() + "; expected " + FORM));
         }
+        new LibpqVariables(environment, dataSource).apply();
         options = builder.build();
         int seconds = (int) options.connectionTimeout().toSeconds();
         dataSource.setConnectTimeout(seconds);
@@ -121,7 +122,7 @@ final class PostgresUri {
             case "passwordFile" -> dataSource.passwordFile = readableFile(value).toString();
             case "sslmode" -> {
                 require(
-                        SSL_MODES.contains(value),
+                        LibpqVariables.SSL_MODES.contains(value),
                         "sslmode must be disable, allow, prefer, require, verify-ca or verify-full");
                 dataSource.setSslMode(value);
             }

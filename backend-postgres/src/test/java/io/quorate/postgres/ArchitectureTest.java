@@ -37,7 +37,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
 
     @Override
     protected Set<String> propertyReaders() {
-        // PGUSER and PGPASSWORD, as for the programs of PostgreSQL.
+        // PGUSER, PGPASSWORD and the TLS variables, as for the programs of PostgreSQL.
         return Set.of("io.quorate.postgres.PostgresBackendProvider");
     }
 }

@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Runs {@code pg_dump} and {@code psql} on a server's database. A failure throws with the program's output. */
 public final class ClientPrograms {
@@ -29,6 +31,18 @@ public final class ClientPrograms {
             return run("psql", server, role, "--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1", "--file=" + file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Runs a query with {@code psql} in exactly the given environment. Returns nothing if {@code psql} fails. */
+    public static Optional<String> query(String uri, Map<String, String> environment, String query) {
+        List<String> command = new ArrayList<>(List.of("env", "-i"));
+        environment.forEach((name, value) -> command.add(name + "=" + value));
+        command.addAll(List.of(Programs.postgres("psql"), "--no-password", "--tuples-only", "--command=" + query, uri));
+        try {
+            return Optional.of(Programs.run(command).strip());
+        } catch (IllegalStateException e) {
+            return Optional.empty();
         }
     }
 

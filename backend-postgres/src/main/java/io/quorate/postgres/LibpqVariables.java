@@ -1,0 +1,165 @@
+package io.quorate.postgres;
+
+import java.io.File;
+import java.lang.module.ModuleDescriptor.Version;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.postgresql.ssl.DefaultJavaSSLFactory;
+
+/**
+ * Applies the environment variables with which users of {@code psql} protect a connection. The JDBC driver reads none
+ * of them. A setting from the URI wins over its variable, and an empty variable counts as unset.
+ *
+ * <p>The rules are those of libpq; see "Environment Variables" and "SSL Support" in PostgreSQL's manual.
+ */
+final class LibpqVariables {
+
+    static final List<String> SSL_MODES = List.of("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
+
+    /** With an older driver, a server can avoid the required way to log in. */
+    private static final Version ENFORCING_DRIVER = Version.parse("42.7.12");
+
+    private final Function<String, @Nullable String> environment;
+    private final PGSimpleDataSource source;
+
+    /** The data source has the settings of the URI. */
+    LibpqVariables(Function<String, @Nullable String> environment, PGSimpleDataSource source) {
+        this.environment = environment;
+        this.source = source;
+    }
+
+    /** @throws IllegalArgumentException if a variable is malformed, or demands what the driver cannot do */
+    void apply() {
+        require(
+                get("PGSERVICE").isEmpty() || source.getSslMode() != null,
+                "the service in PGSERVICE may demand TLS, but Quorate reads no service file;"
+                        + " set sslmode in the URI, or unset the variable");
+        applyClientCertificate();
+        applyServerCheck();
+        refuseUnsupported(source.getSslMode() == null ? "prefer" : source.getSslMode());
+        if (isRequired("PGGSSENCMODE")) {
+            source.setGssEncMode("require");
+        }
+        if (isRequired("PGCHANNELBINDING")) {
+            restrictLogin("PGCHANNELBINDING", "channelBinding");
+        }
+        if (!get("PGREQUIREAUTH").isEmpty()) {
+            restrictLogin("PGREQUIREAUTH", "requireAuth");
+        }
+    }
+
+    /** Like libpq, connects without a certificate if the file is missing. */
+    private void applyClientCertificate() {
+        if (source.getSslCert() == null && exists(get("PGSSLCERT"))) {
+            source.setSslCert(get("PGSSLCERT"));
+        }
+        if (source.getSslKey() == null
+                && source.getSslCert() != null
+                && !get("PGSSLKEY").isEmpty()) {
+            source.setSslKey(get("PGSSLKEY"));
+        }
+    }
+
+    private void applyServerCheck() {
+        boolean inheritsMode = source.getSslMode() == null && !inheritedMode().isEmpty();
+        boolean inheritsRoot =
+                source.getSslRootCert() == null && !get("PGSSLROOTCERT").isEmpty();
+        if (inheritsMode) {
+            source.setSslMode(inheritedMode());
+        }
+        if (inheritsRoot) {
+            source.setSslRootCert(get("PGSSLROOTCERT"));
+        }
+        String root = source.getSslRootCert() == null ? get("HOME") + "/.postgresql/root.crt" : source.getSslRootCert();
+        if (root.equals("system")) {
+            useTrustStore(inheritsRoot ? "PGSSLROOTCERT=system" : "sslrootcert=system");
+        } else if ((inheritsMode || inheritsRoot) && exists(root)) {
+            source.setSslRootCert(root);
+            // In this mode, libpq checks the certificate if it has a root certificate. The driver never does.
+            if ("require".equals(source.getSslMode())) {
+                source.setSslMode("verify-ca");
+            }
+        }
+    }
+
+    private String inheritedMode() {
+        String mode = oneOf("PGSSLMODE", SSL_MODES);
+        return mode.isEmpty() && get("PGREQUIRESSL").startsWith("1") ? "require" : mode;
+    }
+
+    private void useTrustStore(String setting) {
+        require(
+                source.getSslMode() == null || source.getSslMode().equals("verify-full"),
+                setting + " needs sslmode=verify-full, because anyone can get a certificate from a public authority");
+        require(
+                source.getSslCert() == null && source.getSslKey() == null,
+                "the JDBC driver cannot combine " + setting + " with a client certificate;"
+                        + " name the file of the root certificate instead");
+        source.setSslMode("verify-full");
+        source.setSslfactory(DefaultJavaSSLFactory.class.getName());
+    }
+
+    private void refuseUnsupported(String mode) {
+        require(
+                !get("PGSSLNEGOTIATION").equals("direct") || SSL_MODES.indexOf(mode) >= SSL_MODES.indexOf("require"),
+                "PGSSLNEGOTIATION=direct needs the sslmode require, verify-ca or verify-full");
+        if (mode.startsWith("verify")) {
+            refuseUnless("PGSSLCRL", "", "read a certificate revocation list");
+            refuseUnless("PGSSLCRLDIR", "", "read a certificate revocation list");
+        }
+        if (!mode.equals("disable")) {
+            // The JDK disables the versions before 1.2.
+            refuseUnless("PGSSLMINPROTOCOLVERSION", "(?i)TLSv1(\\.[12])?", "demand a TLS version above 1.2");
+            refuseUnless("PGSSLCERTMODE", "allow", "demand or forbid the use of a client certificate");
+        }
+    }
+
+    private void refuseUnless(String variable, String harmlessPattern, String ability) {
+        require(
+                get(variable).isEmpty() || get(variable).matches(harmlessPattern),
+                variable + " is set, but the JDBC driver cannot " + ability
+                        + "; unset the variable for this process to connect without that protection");
+    }
+
+    private void restrictLogin(String variable, String property) {
+        // The driver's constants would give the version that Quorate was compiled with.
+        String description = source.getDescription();
+        Version driver = Version.parse(description.substring(description.lastIndexOf(' ') + 1));
+        String problem = variable + " needs version " + ENFORCING_DRIVER + " or newer of the JDBC driver, but this is "
+                + driver + "; upgrade org.postgresql:postgresql, or unset the variable";
+        require(driver.compareTo(ENFORCING_DRIVER) >= 0, problem);
+        try {
+            source.setProperty(property, get(variable));
+        } catch (SQLException e) {
+            throw new IllegalArgumentException(problem, e);
+        }
+    }
+
+    private boolean isRequired(String variable) {
+        return oneOf(variable, List.of("disable", "prefer", "require")).equals("require");
+    }
+
+    private String oneOf(String variable, List<String> values) {
+        String value = get(variable);
+        require(value.isEmpty() || values.contains(value), variable + " must be one of " + String.join(", ", values));
+        return value;
+    }
+
+    private String get(String variable) {
+        String value = environment.apply(variable);
+        return value == null ? "" : value;
+    }
+
+    private static boolean exists(String file) {
+        return !file.isEmpty() && new File(file).exists();
+    }
+
+    private static void require(boolean condition, String problem) {
+        if (!condition) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+}
