@@ -14,6 +14,8 @@ import org.postgresql.ssl.DefaultJavaSSLFactory;
  * of them. A setting from the URI wins over its variable, and an empty variable counts as unset.
  *
  * <p>The rules are those of libpq; see "Environment Variables" and "SSL Support" in PostgreSQL's manual.
+ * {@code PGSSLCERT} and {@code PGSSLKEY} are left out. They demand no protection, and a key that only libpq can read
+ * would fail each login.
  */
 final class LibpqVariables {
 
@@ -34,10 +36,9 @@ final class LibpqVariables {
     /** @throws IllegalArgumentException if a variable is malformed, or demands what the driver cannot do */
     void apply() {
         require(
-                get("PGSERVICE").isEmpty() || source.getSslMode() != null,
+                !isSet("PGSERVICE") || source.getSslMode() != null,
                 "the service in PGSERVICE may demand TLS, but Quorate reads no service file;"
                         + " set sslmode in the URI, or unset the variable");
-        applyClientCertificate();
         applyServerCheck();
         refuseUnsupported(source.getSslMode() == null ? "prefer" : source.getSslMode());
         if (isRequired("PGGSSENCMODE")) {
@@ -46,37 +47,23 @@ final class LibpqVariables {
         if (isRequired("PGCHANNELBINDING")) {
             restrictLogin("PGCHANNELBINDING", "channelBinding");
         }
-        if (!get("PGREQUIREAUTH").isEmpty()) {
+        if (isSet("PGREQUIREAUTH")) {
             restrictLogin("PGREQUIREAUTH", "requireAuth");
         }
     }
 
-    /** Like libpq, connects without a certificate if the file is missing. */
-    private void applyClientCertificate() {
-        if (source.getSslCert() == null && exists(get("PGSSLCERT"))) {
-            source.setSslCert(get("PGSSLCERT"));
-        }
-        if (source.getSslKey() == null
-                && source.getSslCert() != null
-                && !get("PGSSLKEY").isEmpty()) {
-            source.setSslKey(get("PGSSLKEY"));
-        }
-    }
-
     private void applyServerCheck() {
-        boolean inheritsMode = source.getSslMode() == null && !inheritedMode().isEmpty();
-        boolean inheritsRoot =
-                source.getSslRootCert() == null && !get("PGSSLROOTCERT").isEmpty();
-        if (inheritsMode) {
+        if (source.getSslMode() == null && !inheritedMode().isEmpty()) {
             source.setSslMode(inheritedMode());
         }
-        if (inheritsRoot) {
+        if (source.getSslRootCert() == null && isSet("PGSSLROOTCERT")) {
             source.setSslRootCert(get("PGSSLROOTCERT"));
         }
         String root = source.getSslRootCert() == null ? get("HOME") + "/.postgresql/root.crt" : source.getSslRootCert();
+        boolean usesVariables = isSet("PGSSLMODE") || isSet("PGREQUIRESSL") || isSet("PGSSLROOTCERT");
         if (root.equals("system")) {
-            useTrustStore(inheritsRoot ? "PGSSLROOTCERT=system" : "sslrootcert=system");
-        } else if ((inheritsMode || inheritsRoot) && exists(root)) {
+            useTrustStore(root.equals(get("PGSSLROOTCERT")) ? "PGSSLROOTCERT=system" : "sslrootcert=system");
+        } else if (usesVariables && !root.isEmpty() && new File(root).exists()) {
             source.setSslRootCert(root);
             // In this mode, libpq checks the certificate if it has a root certificate. The driver never does.
             if ("require".equals(source.getSslMode())) {
@@ -119,7 +106,7 @@ final class LibpqVariables {
 
     private void refuseUnless(String variable, String harmlessPattern, String ability) {
         require(
-                get(variable).isEmpty() || get(variable).matches(harmlessPattern),
+                !isSet(variable) || get(variable).matches(harmlessPattern),
                 variable + " is set, but the JDBC driver cannot " + ability
                         + "; unset the variable for this process to connect without that protection");
     }
@@ -153,8 +140,8 @@ final class LibpqVariables {
         return value == null ? "" : value;
     }
 
-    private static boolean exists(String file) {
-        return !file.isEmpty() && new File(file).exists();
+    private boolean isSet(String variable) {
+        return !get(variable).isEmpty();
     }
 
     private static void require(boolean condition, String problem) {

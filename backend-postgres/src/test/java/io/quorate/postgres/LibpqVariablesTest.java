@@ -37,7 +37,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 final class LibpqVariablesTest {
 
     private static final String PROTECTION = """
-            select case when client_dn is not null then 'mutual' when ssl then 'encrypted' else 'clear' end
+            select case when ssl then 'encrypted' else 'clear' end
             from pg_stat_ssl where pid = pg_backend_pid()""";
 
     private final PostgresServer plain = PostgresServer.start();
@@ -49,7 +49,7 @@ final class LibpqVariablesTest {
     @BeforeAll
     void issueCertificates(@TempDir Path directory) throws Exception {
         Path own = new CertificateAuthority(directory.resolve("own"))
-                .issue("localhost", CertificateAuthority.MEMBER, 1, KeyFormat.PKCS8);
+                .issue("localhost", CertificateAuthority.MEMBER, 1, KeyFormat.SEC1);
         Files.setPosixFilePermissions(own.resolve("tls.key"), PosixFilePermissions.fromString("rw-------"));
         Path other = directory.resolve(".postgresql");
         var unused = new CertificateAuthority(other);
@@ -94,6 +94,7 @@ final class LibpqVariablesTest {
             SECURE                        | PGSSLMODE=require PGSSLROOTCERT=missing          | encrypted | 14
             SECURE                        | PGSSLMODE=require PGSSLROOTCERT=OTHER/ca.crt     | refused   | 14
             SECURE                        | PGSSLMODE=require HOME=OTHER/..                  | refused   | 15
+            SECURE?sslmode=require        | PGSSLMODE=require HOME=OTHER/..                  | refused   | 15
             SECURE?sslmode=require        | PGSSLROOTCERT=OTHER/ca.crt                       | refused   | 14
             MISNAMED                      | PGSSLMODE=require PGSSLROOTCERT=OWN/ca.crt       | encrypted | 14
             MISNAMED                      | PGSSLMODE=verify-full PGSSLROOTCERT=OWN/ca.crt   | refused   | 14
@@ -103,8 +104,7 @@ final class LibpqVariablesTest {
             PLAIN                         | PGSSLROOTCERT=system                             | refused   | 16
             SECURE                        | PGSSLROOTCERT=system                             | refused   | 16
             SECURE?sslmode=require        | PGSSLROOTCERT=system                             | refused   | 16
-            SECURE                        | PGSSLCERT=OWN/tls.crt PGSSLKEY=OWN/tls.key       | mutual    | 14
-            SECURE                        | PGSSLCERT=missing PGSSLKEY=missing               | encrypted | 14
+            SECURE                        | PGSSLCERT=OWN/tls.crt PGSSLKEY=OWN/tls.key       | encrypted | 14
             SECURE                        | PGSSLMINPROTOCOLVERSION=TLSv1.2                  | encrypted | 14
             PLAIN                         | PGSSLNEGOTIATION=direct                          | refused   | 17
             SECURE                        | PGCHANNELBINDING=require                         | encrypted | 14
@@ -139,12 +139,13 @@ final class LibpqVariablesTest {
                 "PGSSLCRLDIR=lists PGSSLMODE=require PGSSLROOTCERT=OWN/ca.crt",
                 "PGSSLMINPROTOCOLVERSION=TLSv1.3",
                 "PGSSLCERTMODE=require",
-                "PGSSLROOTCERT=system PGSSLCERT=OWN/tls.crt",
+                "PGSSLROOTCERT=system",
                 "PGSERVICE=shop"
             })
     void demandThatTheDriverCannotMeetIsRefused(String variables) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new PostgresUri(URI.create("postgresql://one/shop"), environment(variables)::get))
+                .isThrownBy(() ->
+                        new PostgresUri(URI.create("postgresql://one/shop?sslcert=own"), environment(variables)::get))
                 .withMessageContaining(variables.substring(0, variables.indexOf('=')));
     }
 
