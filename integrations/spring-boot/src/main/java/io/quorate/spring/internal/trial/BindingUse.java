@@ -158,7 +158,7 @@ record BindingUse(
                 secrets.accept(name);
             }
             if (ResourcePatterns.areExpandedFor(bindable.getType())
-                    && ResourcePatterns.areImported("${" + name + ":}", environment)) {
+                    && ResourcePatterns.areImported(name, environment)) {
                 problems.add(name + ": " + ResourcePatterns.REASON);
                 return null;
             }

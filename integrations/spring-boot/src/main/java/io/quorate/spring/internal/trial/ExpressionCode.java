@@ -6,8 +6,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.PropertySourcesPropertyResolver;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ParserContext;
 import org.springframework.expression.common.CompositeStringExpression;
@@ -52,7 +55,7 @@ final class ExpressionCode {
         }
         try {
             if (StringUtils.countOccurrencesOf(resolved, "${") > StringUtils.countOccurrencesOf(own, "${")
-                    && !environment.resolvePlaceholders(resolved).equals(resolved)) {
+                    && wouldChange(resolved, environment)) {
                 // Some readers resolve twice, and no rule has seen the result.
                 return true;
             }
@@ -67,8 +70,26 @@ final class ExpressionCode {
 
     /** Resolves a string with a mark for each imported value, and adds the properties of those values to a set. */
     static String withoutValues(String text, ConfigurableEnvironment environment, Set<String> reads) {
-        return RecordingSource.copy(environment, source -> marked(source, reads))
-                .resolvePlaceholders(text);
+        return withMarks(environment, reads).resolvePlaceholders(text);
+    }
+
+    /** Returns a copy of an environment that has a mark for each imported value. */
+    static ConfigurableEnvironment withMarks(ConfigurableEnvironment environment, Set<String> reads) {
+        return RecordingSource.copy(environment, source -> marked(source, reads));
+    }
+
+    /** Returns whether resolving would change a string. It inserts only marks, because no limit covers the string. */
+    private static boolean wouldChange(String text, ConfigurableEnvironment environment) {
+        MutablePropertySources marks = new MutablePropertySources();
+        marks.addFirst(new PropertySource<Object>("marks") {
+            @Override
+            public @Nullable Object getProperty(String property) {
+                return RecordingSource.unresolved(environment, property) == null ? null : MARK;
+            }
+        });
+        return !new PropertySourcesPropertyResolver(marks)
+                .resolvePlaceholders(text)
+                .equals(text);
     }
 
     static Expression parse(String text) {

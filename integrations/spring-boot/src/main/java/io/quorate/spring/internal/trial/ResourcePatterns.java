@@ -1,6 +1,8 @@
 package io.quorate.spring.internal.trial;
 
 import java.util.HashSet;
+import java.util.Objects;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.io.Resource;
@@ -25,6 +27,18 @@ final class ResourcePatterns {
     static boolean areImported(String text, ConfigurableEnvironment environment) {
         return wildcards(environment.resolvePlaceholders(text))
                 > wildcards(ExpressionCode.withoutValues(text, environment, new HashSet<>()));
+    }
+
+    /** Returns whether imported values add a wildcard to a property. */
+    static boolean areImported(ConfigurationPropertyName name, ConfigurableEnvironment environment) {
+        return wildcards(valueOf(name, environment))
+                > wildcards(valueOf(name, ExpressionCode.withMarks(environment, new HashSet<>())));
+    }
+
+    /** Resolves only the value. The name may contain a published key of a map, which must not reach the resolver. */
+    private static String valueOf(ConfigurationPropertyName name, ConfigurableEnvironment environment) {
+        return environment.resolvePlaceholders(
+                Objects.toString(RecordingSource.unresolved(environment, name.toString()), ""));
     }
 
     private static long wildcards(String text) {
