@@ -86,11 +86,13 @@
       <!-- Fuzzes everything that reads bytes from a connection, a disk or a file, each for a minute:
            mvn -Pfuzz -pl backend-embedded -am process-test-classes   (-Dfuzz.seconds=10 for a shorter time,
            -Dfuzz.targets=FRAMES,RECORD for some of the targets).
-           What reached new code is added to src/test/resources/fuzz, which CorpusTest replays. No other build needs Jazzer. -->
+           What reached new code is added to src/test/resources/fuzz, which CorpusTest replays, unless you
+           set -Dfuzz.keep=false. No other build needs Jazzer. -->
       <id>fuzz</id>
       <properties>
         <fuzz.seconds>60</fuzz.seconds>
         <fuzz.targets>,</fuzz.targets>
+        <fuzz.keep>true</fuzz.keep>
         <exec.skip>false</exec.skip>
       </properties>
       <dependencies>
@@ -118,6 +120,7 @@
                   <arguments>
                     <argument>-classpath</argument>
                     <classpath></classpath>
+                    <argument>-Dfuzz.keep=${fuzz.keep}</argument>
                     <argument>io.quorate.embedded.fuzz.Fuzzing</argument>
                     <argument>${fuzz.seconds}</argument>
                     <argument>${fuzz.targets}</argument>

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 
 /**
  * Fuzzes the targets one after another, each in a separate process that begins with the corpus. Adds the inputs that
- * reach new code.
+ * reach new code if the system property {@code fuzz.keep} is true.
  *
  * <p>Arguments: the seconds for each target, and the names of the targets, separated by commas or spaces; by default
  * all. Prints one line for each target and {@code targets=N executions=N findings=N}. Exits with an error if there is a
- * finding. The class path must contain Jazzer.
+ * finding, or if a process fails or tries no input. The class path must contain Jazzer.
  */
 final class Fuzzing {
 
@@ -62,7 +62,9 @@ final class Fuzzing {
         for (int i = 0; i < corpus.size(); i++) {
             Files.write(inputs.resolve("corpus-" + i), corpus.get(i));
         }
-        String said = run(target, found, "-max_total_time=" + seconds, "-max_len=2048", inputs.toString());
+        Path output = directory.resolve(target + ".log");
+        int status = run(target, found, output, "-max_total_time=" + seconds, "-max_len=2048", inputs.toString());
+        String said = Files.readString(output);
         Matcher figure = EXECUTIONS.matcher(said);
         long count = figure.find() ? Long.parseLong(figure.group(1)) : 0;
         executions += count;
@@ -70,17 +72,23 @@ final class Fuzzing {
         int wrong = (int) list(found).stream()
                 .filter(file -> !file.getFileName().toString().startsWith("slow-"))
                 .count();
+        if (wrong == 0 && (status != 0 || count == 0)) {
+            wrong = 1;
+        }
         findings += wrong;
-        keep(target, inputs);
+        if (Boolean.getBoolean("fuzz.keep")) {
+            keep(target, inputs);
+        }
         System.out.printf("%-16s executions=%-10d findings=%d%n", target, count, wrong);
-        if (wrong > 0 || count == 0) {
-            System.out.println(said.lines().limit(80).reduce("", (a, b) -> a + "    " + b + "\n"));
-            findings += count == 0 ? 1 : 0;
+        if (wrong > 0) {
+            // The exception and its input are at the end.
+            said.lines()
+                    .skip(Math.max(0, said.lines().count() - 80))
+                    .forEach(line -> System.out.println("    " + line));
         }
     }
 
-    private String run(Target target, Path found, String... more) throws IOException, InterruptedException {
-        Path output = directory.resolve(target + ".log");
+    private int run(Target target, Path found, Path output, String... more) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx1g",
@@ -99,8 +107,7 @@ final class Fuzzing {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        process.waitFor();
-        return Files.readString(output);
+        return process.waitFor();
     }
 
     /** Keeps the shortest new inputs. Finding the smallest set with the same coverage would need another run. */
