@@ -15,11 +15,25 @@
   <description>The command quorate: runs commands under a lock, shows who holds what, and changes configurations.</description>
 
   <properties>
+    <netty.version>4.1.142.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- ZooKeeper's classes carry annotations of a library that they do not bring. -->
     <lint>all,-classfile</lint>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <!-- The command bundles Netty, and ZooKeeper's client asks for an older patch release. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
