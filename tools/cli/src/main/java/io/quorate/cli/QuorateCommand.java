@@ -100,6 +100,8 @@ public final class QuorateCommand extends Invocation {
     public static void main(String[] args) {
         // Otherwise Java 22 to 24 report a console even without a terminal.
         System.setProperty("jdk.console", "java.base");
+        // The default is 380 KB for each request. The JDK reads this limit once, when it creates its first HTTP server.
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqHeaderSize", "16384");
         CommandLine line = commandLine(Quorate.Builder::open);
         if (Charset.defaultCharset().equals(StandardCharsets.US_ASCII)) {
             // Cron and systemd set no locale, and Java would print a question mark for each other character.
