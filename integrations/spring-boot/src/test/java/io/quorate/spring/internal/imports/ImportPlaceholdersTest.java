@@ -87,8 +87,15 @@ final class ImportPlaceholdersTest extends ImportFixture {
     }
 
     @Test
-    void placeholderInAKeyIsNotResolved() throws InterruptedException {
+    void optionForbidsPlaceholdersInAKey() throws InterruptedException {
         startShop(FORBID);
+
+        assertRefused(set("shop.pages[${password}]", "file:a.txt"), "the import forbids placeholders");
+    }
+
+    @Test
+    void placeholderInAKeyIsNotResolved() throws InterruptedException {
+        startShop("");
 
         assertThat(prices.check(set("shop.pages[${password}]", "file:a.txt")).reasons())
                 .isEmpty();
