@@ -19,6 +19,7 @@ import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
+import io.quorate.lease.StoppableFuture;
 import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.RecipeRoots;
 import io.quorate.shard.ShardOwner;
@@ -143,6 +144,19 @@ final class BlockedCallbacksTable {
                 new Row("Acquirable.tryRun", user -> lock(user).tryRun(LONG, user::returning)),
                 new Row("Acquirable.call", user -> lock(user).call(LONG, user::returning)),
                 new Row("Acquirable.callAsync", user -> lock(user).callAsync(user::stage)),
+                new Row("StoppableFuture.of", user -> {
+                    CompletableFuture<Void> work = new CompletableFuture<>();
+                    CompletableFuture<Void> begun = new CompletableFuture<>();
+                    lock(user).callAsync(lease -> {
+                        begun.complete(null);
+                        return StoppableFuture.of(work, () -> {
+                            work.cancel(true);
+                            user.block();
+                        });
+                    });
+                    begun.get();
+                    user.other.admin().evictAsync(lock(user).view().holder().orElseThrow());
+                }),
                 new Row(
                         "DistributedBarrier.run",
                         user -> DistributedBarrier.of(user.client, user.name, 1).run(LONG, user::block)),

@@ -3,6 +3,7 @@ package io.quorate.shard;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.AsyncLeaseTask;
+import io.quorate.lease.AsyncRun;
 import io.quorate.lease.LeaseTask;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.UserCode;
@@ -38,7 +39,7 @@ interface ShardTask {
     static ShardTask async(AsyncLeaseTask<? super Shard> task) {
         return (election, begin) -> election.asyncTask(term -> {
             ServedShard.Run run = begin.apply(term);
-            return UserCode.task(() -> task.run(run.shard()))
+            return AsyncRun.call(task, run.shard(), term::onStop)
                     .whenComplete((done, failure) -> run.end(failure == null ? null : Failures.cause(failure)));
         });
     }

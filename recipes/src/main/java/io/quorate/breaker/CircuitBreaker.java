@@ -191,8 +191,7 @@ public interface CircuitBreaker {
      * <p>If your call returns a {@link CompletionStage}, the breaker counts the outcome when that stage completes. To
      * receive a rejection as a failed future too, use {@link #callAsync}.
      *
-     * @return the result of your call. If the result is a plain {@link CompletableFuture}, you get a second future that
-     *     is linked to it: completing either future completes the other
+     * @return the result of your call
      * @throws CircuitBreakerOpenException if the breaker rejects the call; your code did not run
      * @throws E if the call throws it
      */

@@ -1,8 +1,8 @@
 package io.quorate.job;
 
 import io.quorate.lease.AsyncLeaseTask;
+import io.quorate.lease.AsyncRun;
 import io.quorate.lease.LeaseTask;
-import io.quorate.recipe.UserCode;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,7 +25,7 @@ interface JobTask {
     static JobTask async(AsyncLeaseTask<? super JobRun> task) {
         return (run, onBegin) -> {
             onBegin.run();
-            return UserCode.task(() -> task.run(run));
+            return AsyncRun.call(task, run, run::onStop);
         };
     }
 

@@ -7,6 +7,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.AsyncLeaseTask;
+import io.quorate.lease.AsyncRun;
 import io.quorate.lease.ForwardingLease;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.LeaseTask;
@@ -238,7 +239,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         CompletableFuture<Term> start = new CompletableFuture<>();
         CompletableFuture<?> end = start.thenCompose(term -> {
             onTaskBegin(run);
-            return UserCode.task(() -> requireNonNull(asyncTask).run(term));
+            return AsyncRun.call(requireNonNull(asyncTask), term, term::onStop);
         });
         // A leader whose task cannot start must leave the work to the others.
         Duration timeout = context().operationTimeout();

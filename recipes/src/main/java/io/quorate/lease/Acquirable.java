@@ -276,21 +276,15 @@ public interface Acquirable<L extends LockLease> {
      *
      * <p>To give up, complete the result yourself, for example with {@code cancel} or {@code orTimeout}. Completing a
      * future that you derived from the result is not enough. If you give up before the task has started, the task never
-     * starts. If the lease is lost, the result fails at once with {@link OwnershipLostException}.
+     * starts.
      *
-     * <p>Your work may still be running when you give up or lose the lease. Quorate's reaction depends on the kind of
-     * future that your task returned:
+     * <p><b>The lock stops your work only if you say how</b>, by returning a {@link StoppableFuture}. Any other work
+     * continues if you give up or lose the lease, and keeps the lock while the client's session lives. So give such
+     * work a timeout of its own, and let it check the lease between its steps. Call {@code orTimeout} on the result,
+     * and not inside your task, where it would release the lock while the work continues.
      *
-     * <ul>
-     *   <li><b>A future that overrides {@code cancel}</b>, such as Reactor's {@code toFuture()}, is cancelled.
-     *   <li><b>A plain {@link CompletableFuture}</b> keeps the lock until it completes, because cancelling it would not
-     *       stop its work. Quorate cancels such a future only once the backend has freed the lock, for example after
-     *       the session has expired. So let the work check the lease between its steps.
-     *   <li><b>A plain future with a callback already attached</b> is cancelled if the lease is lost, but not if you
-     *       give up. Quorate assumes that the callback stops the work, as it does with Kotlin's {@code future} builder.
-     *       However, {@code orTimeout} attaches a callback that stops nothing, so your work would continue without the
-     *       lock. Call {@code orTimeout} on the result, and not inside your task.
-     * </ul>
+     * <p>If the lease is lost, the result fails with {@link OwnershipLostException}. It does so when your task's future
+     * completes, or when the client learns that the lock is gone. {@link Lease#onLost} reports the loss at once.
      *
      * <p>Closing the client has the same effect on your work as giving up. The client then waits for the work, but no
      * longer than the operation timeout.

@@ -32,7 +32,8 @@ import java.lang.annotation.Target;
  * does not keep other instances from running the job at the same time.
  *
  * <p>If the method returns a future or a {@code Mono}, or is a Kotlin {@code suspend} function, the run lasts until
- * that work has ended. To stop such a run, Quorate cancels the work instead of interrupting a thread.
+ * that work has ended. To stop such a run, Quorate cancels the {@code Mono} or the coroutine, or runs the action of a
+ * {@link io.quorate.lease.StoppableFuture}. The work of any other future continues.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -34,8 +34,9 @@ import java.lang.annotation.Target;
  * seconds, and another instance takes over when the client is closed.
  *
  * <p>The method may return a future or a {@code Mono} of {@code Void}, or be a Kotlin {@code suspend} function. To stop
- * such a method, Quorate cancels its work instead of interrupting a thread. The caller then gets
- * {@link io.quorate.OwnershipLostException}.
+ * such a method, Quorate cancels the {@code Mono} or the coroutine, or runs the action of a
+ * {@link io.quorate.lease.StoppableFuture}. Any other future keeps the leadership until it completes. The caller gets
+ * {@link io.quorate.OwnershipLostException} if the work was cancelled, or if the leadership ended before the work did.
  *
  * <p>If the method throws an exception in three consecutive calls, the leader steps down so that another instance can
  * try. If several methods share the election name, the leader steps down only if all of them fail in this way. The

@@ -47,7 +47,9 @@ import java.lang.annotation.Target;
  *
  * <p>The method may return a {@code CompletableFuture}, a {@code CompletionStage} or a {@code Mono}, or be a Kotlin
  * {@code suspend} function. As with {@link io.quorate.lease.Acquirable#callAsync}, the caller then does not block, and
- * the lock lasts until the work has ended. Calling such a method inside a transaction fails with
+ * the lock lasts until the work has ended. If the caller gives up, the lease is lost or the client closes, Quorate
+ * cancels a {@code Mono} or a coroutine. It stops the work of a future only if that is a
+ * {@link io.quorate.lease.StoppableFuture}. Calling such a method inside a transaction fails with
  * {@link IllegalStateException}.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

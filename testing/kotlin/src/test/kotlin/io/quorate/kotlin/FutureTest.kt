@@ -1,6 +1,7 @@
 package io.quorate.kotlin
 
 import io.quorate.Quorate
+import io.quorate.lease.StoppableFuture
 import io.quorate.spi.Backend
 import io.quorate.spi.Backends
 import io.quorate.spi.Session
@@ -12,25 +13,35 @@ import java.util.concurrent.CompletableFuture
 import java.util.concurrent.ConcurrentHashMap
 import kotlinx.coroutines.CoroutineScope
 import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.NonCancellable
+import kotlinx.coroutines.async
 import kotlinx.coroutines.awaitCancellation
-import kotlinx.coroutines.future.future
+import kotlinx.coroutines.future.asCompletableFuture
+import kotlinx.coroutines.future.await
+import kotlinx.coroutines.launch
+import kotlinx.coroutines.supervisorScope
+import kotlinx.coroutines.withContext
+import org.assertj.core.api.Assertions.assertThat
 import org.junit.jupiter.api.Test
 import org.springframework.context.ApplicationContextInitializer
 import org.springframework.context.ConfigurableApplicationContext
 
-/** A coroutine behind `future { }` stops when its lease is lost, although the backend never reports an expiry. */
+/** A `StoppableFuture` cancels a coroutine when its caller gives up or its lease is lost. */
 class FutureTest {
 
     open class Work {
         open val running: MutableSet<String> = ConcurrentHashMap.newKeySet()
 
-        open fun endless(way: String): CompletableFuture<Void?> = CoroutineScope(Dispatchers.Default).future {
-            try {
-                running.add(way)
-                awaitCancellation()
-            } finally {
-                running.remove(way)
+        open fun endless(way: String): CompletableFuture<Void?> {
+            val job = CoroutineScope(Dispatchers.Default).async<Void?> {
+                try {
+                    running.add(way)
+                    awaitCancellation()
+                } finally {
+                    running.remove(way)
+                }
             }
+            return StoppableFuture.of(job.asCompletableFuture()) { job.cancel() }
         }
 
         @Locked("locked")
@@ -55,6 +66,39 @@ class FutureTest {
         }
     }
 
+    @Test
+    fun cancelledCallerKeepsTheLockDuringTheCleanup() {
+        Quorate.open("embedded:").use { quorate ->
+            val lock = quorate.lock("orders")
+            val begun = CompletableFuture<Unit>()
+            val cleanup = CompletableFuture<Unit>()
+            suspend fun work(): String = try {
+                begun.complete(Unit)
+                awaitCancellation()
+            } finally {
+                withContext(NonCancellable) { cleanup.await() }
+            }
+            val caller = CoroutineScope(Dispatchers.Default).launch {
+                // The lock guide shows this block.
+                supervisorScope {
+                    lock.callAsync {
+                        val job = async { work() }
+                        StoppableFuture.of(job.asCompletableFuture()) { job.cancel() }
+                    }.await()
+                }
+            }
+            begun.join()
+
+            caller.cancel()
+
+            eventually { cleanup.numberOfDependents > 0 }
+            assertThat(lock.tryAcquire()).isEmpty()
+            cleanup.complete(Unit)
+            lock.acquire(LIMIT).close()
+        }
+    }
+
+    /** The backend never reports an expiry here. */
     @Test
     fun lossCancelsTheCoroutineOfEachWayToHold() {
         SilentBackend(Backends.create("embedded:")).use { backend ->

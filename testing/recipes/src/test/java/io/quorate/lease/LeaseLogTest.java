@@ -94,6 +94,27 @@ final class LeaseLogTest extends ModelClients {
     }
 
     @Test
+    void workThatLongOutlastsItsCallerIsLoggedOnce() {
+        Quorate client = open("a");
+        CompletableFuture<String> brief = new CompletableFuture<>();
+        List<CompletableFuture<String>> givenUp = List.of(
+                client.lock("hung").callAsync(lease -> new CompletableFuture<>()),
+                client.lock("brief").callAsync(lease -> brief));
+        client.lock("awaited").callAsync(lease -> new CompletableFuture<>());
+        settle();
+
+        givenUp.forEach(result -> result.cancel(true));
+        time().advance(Duration.ofSeconds(1));
+        brief.complete("done");
+        time().advance(MINUTE);
+
+        assertThat(linesWith("its caller gave up"))
+                .singleElement()
+                .asString()
+                .contains("lock 'hung'", "StoppableFuture");
+    }
+
+    @Test
     void lostLeaseThatStaysOpenIsLoggedOnce() throws InterruptedException {
         Quorate client = open("a");
         TicketLease open = (TicketLease) client.lock("open").acquire();

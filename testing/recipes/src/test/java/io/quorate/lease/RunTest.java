@@ -113,7 +113,8 @@ final class RunTest extends ModelClients {
     void stoppableStageIsStoppedBeforeTheRelease() throws InterruptedException {
         DistributedLock lock = open("a").lock(NAME);
         List<Boolean> held = new ArrayList<>();
-        CompletableFuture<String> run = lock.callAsync(lease -> new Stoppable(() -> held.add(lease.isHeld())));
+        CompletableFuture<String> run =
+                lock.callAsync(lease -> StoppableFuture.of(new Stoppable(() -> held.add(lease.isHeld()))));
         settle();
 
         run.cancel(false);
@@ -163,7 +164,7 @@ final class RunTest extends ModelClients {
     void lossCancelsTheStageAndFailsTheRun(String kind) {
         Quorate client = open("a");
         CompletableFuture<String> work = new CompletableFuture<>();
-        CompletableFuture<String> run = lock(client, kind).callAsync(MINUTE, lease -> work);
+        CompletableFuture<String> run = lock(client, kind).callAsync(MINUTE, lease -> StoppableFuture.of(work));
         settle();
 
         fixture().expire(session(client));
@@ -279,7 +280,7 @@ final class RunTest extends ModelClients {
     }
 
     @Test
-    void lossCancelsAStageWhoseCallerHasGivenUp() {
+    void plainFutureIsNeverCancelled() {
         Quorate client = open("a");
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<String> run = client.lock(NAME).callAsync(lease -> work);
@@ -289,7 +290,26 @@ final class RunTest extends ModelClients {
 
         fixture().expire(session(client));
 
-        eventually(work::isCancelled, "the stage is cancelled");
+        time().advance(MINUTE);
+        assertThat(work).isNotDone();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"eviction", "expiry", "close"})
+    void callerOfAHungFutureHearsThatTheLockIsGone(String end) throws InterruptedException {
+        Quorate client = open("a");
+        DistributedLock lock = client.lock(NAME);
+        CompletableFuture<String> run = lock.callAsync(lease -> new CompletableFuture<>());
+        settle();
+
+        switch (end) {
+            case "eviction" ->
+                open("operator").admin().evictAsync(lock.view().holder().orElseThrow());
+            case "expiry" -> fixture().expire(session(client));
+            default -> client.closeAsync();
+        }
+
+        assertThatThrownBy(() -> await(run)).isInstanceOf(OwnershipLostException.class);
     }
 
     @Test
@@ -324,12 +344,12 @@ final class RunTest extends ModelClients {
         CompletableFuture<String> run = client.lock(NAME).callAsync(lease -> {
             callbacks.pause(Duration.ofSeconds(1));
             ((TicketLease) lease).lose(Lease.LossCause.SESSION_CLOSED);
-            return work;
+            return StoppableFuture.of(work);
         });
         settle();
 
         assertThat(work).isCancelled();
-        assertThat(run).isCompletedExceptionally();
+        assertThatThrownBy(() -> await(run)).isInstanceOf(OwnershipLostException.class);
     }
 
     @ParameterizedTest

@@ -2,18 +2,30 @@ package io.quorate.lease;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
+import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.leader.LeaderElection;
 import io.quorate.recipe.ModelClients;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +35,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Quorate's own wrappers around a future change neither when its work is stopped nor when its lock is released. Each
- * case runs the same work without a wrapper, inside each wrapper, and inside each pair of wrappers.
+ * A lock lasts until the task's future completes, whatever its class is and whichever recipes are in between. Each case
+ * runs the same work without a wrapper, inside each wrapper, and inside each pair of wrappers.
  */
 final class WrappedWorkTest extends ModelClients {
 
@@ -72,13 +84,12 @@ final class WrappedWorkTest extends ModelClients {
         List<Arguments> all = new ArrayList<>();
         for (End end : End.values()) {
             for (Work work : Work.values()) {
-                all.add(Arguments.of(Holder.LOCK, work, Use.RETURNS_IT, end));
+                for (Use use : Use.values()) {
+                    all.add(Arguments.of(Holder.LOCK, work, use, end));
+                }
             }
-            all.add(Arguments.of(Holder.LOCK, Work.HTTP_CLIENT, Use.RETURNS_A_LATER_STAGE, end));
         }
-        // Here only an inner lock can cancel the work, so the control differs for work that can be cancelled.
         for (End end : List.of(End.GIVING_UP, End.OUTAGE)) {
-            all.add(Arguments.of(Holder.LOCK, Work.PLAIN, Use.RETURNS_A_LATER_STAGE, end));
             all.add(Arguments.of(Holder.ELECTION, Work.PLAIN, Use.RETURNS_IT, end));
         }
         return all;
@@ -110,10 +121,10 @@ final class WrappedWorkTest extends ModelClients {
         }
         time().advance(Duration.ofSeconds(2));
 
-        Outcome control = contests.get(0).outcome();
+        Outcome expected = new Outcome(false, end == End.EXPIRY);
         assertThat(contests)
-                .as("the wrappers whose outcome differs from %s", control)
-                .filteredOn(contest -> !contest.outcome().equals(control))
+                .as("the wrappers whose outcome differs from %s", expected)
+                .filteredOn(contest -> !contest.outcome().equals(expected))
                 .isEmpty();
         contests.forEach(contest -> contest.work.complete("done"));
         time().advance(Duration.ofSeconds(2));
@@ -121,21 +132,22 @@ final class WrappedWorkTest extends ModelClients {
     }
 
     @Test
-    void lossEndsTheWaitForAnInnerLock() throws InterruptedException {
+    void innerTaskCanCheckTheOuterLease() throws InterruptedException {
         Quorate client = openAltered();
         Quorate rival = open("rival");
         LockLease inner = rival.lock("inner").acquire();
         AtomicBoolean hasBegun = new AtomicBoolean();
         client.lock("outer")
-                .callAsync(outer -> client.lock("inner")
-                        .callAsync(lease -> CompletableFuture.completedFuture(hasBegun.getAndSet(true))));
+                .callAsync(outer -> client.lock("inner").callAsync(lease -> {
+                    outer.ensureHeld();
+                    return CompletableFuture.completedFuture(hasBegun.getAndSet(true));
+                }));
         settle();
 
         loseLeasesOf(client);
 
-        assertThat(rival.lock("outer").tryAcquire(MINUTE)).isPresent();
         inner.close();
-        time().advance(MINUTE);
+        assertThat(rival.lock("outer").tryAcquire(MINUTE)).isPresent();
         assertThat(hasBegun).isFalse();
     }
 
@@ -154,32 +166,75 @@ final class WrappedWorkTest extends ModelClients {
     }
 
     @Test
-    void usersDependentOnAWrapperSeesTheLoss() {
+    void stoppableFutureStopsTheWorkInsideABreaker() {
         Quorate client = openAltered();
-        AtomicBoolean isStopped = new AtomicBoolean();
-        client.lock("orders").callAsync(lease -> {
-            CompletableFuture<String> call = client.circuitBreaker("bank").callAsync(CompletableFuture::new);
-            call.whenComplete((value, failure) -> isStopped.set(true));
-            return call;
-        });
+        CompletableFuture<String> work = futureOf(Work.REACTOR);
+        client.lock("orders")
+                .callAsync(lease ->
+                        StoppableFuture.of(client.circuitBreaker("bank").callAsync(() -> work)));
         settle();
 
         loseLeasesOf(client);
 
-        assertThat(isStopped).isTrue();
+        assertThat(work).isCancelled();
     }
 
     @Test
-    void resultOfBreakerCallCompletesTheCallsOwnFuture() {
-        CompletableFuture<String> completed = new CompletableFuture<>();
-        CompletableFuture<String> cancelled = new CompletableFuture<>();
+    void breakerCallReturnsTheCallsOwnFuture() {
+        CompletableFuture<String> own = new CompletableFuture<>();
+
+        assertThat(open("a").circuitBreaker("bank").call(() -> own)).isSameAs(own);
+    }
+
+    @Test
+    void innerLockBehindThenComposeKeepsTheOuterLock() throws InterruptedException {
+        Quorate client = openAltered();
+        Quorate rival = open("rival");
+        CompletableFuture<String> work = new CompletableFuture<>();
+        CompletableFuture<String> result = client.lock("outer")
+                .callAsync(outer -> CompletableFuture.completedFuture("order")
+                        .thenCompose(order -> client.lock("inner").callAsync(inner -> work)));
+        settle();
+
+        loseLeasesOf(client);
+
+        assertThat(rival.lock("outer").tryAcquire(Duration.ofSeconds(17))).isEmpty();
+        assertThat(result).isNotDone();
+        work.complete("done");
+        assertThatThrownBy(() -> await(result)).isInstanceOf(OwnershipLostException.class);
+        assertThat(rival.lock("outer").tryAcquire(MINUTE)).isPresent();
+    }
+
+    @Test
+    void timeoutDuringTheSaveLosesNoBooking() throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.start();
+        // Any answer will do, because only the class of the client's future matters.
+        CompletableFuture<?> reply = HttpClient.newBuilder()
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .build()
+                .sendAsync(
+                        HttpRequest.newBuilder(URI.create("http://localhost:"
+                                        + server.getAddress().getPort()))
+                                .build(),
+                        BodyHandlers.discarding());
+        reply.whenComplete((response, failure) -> server.stop(0)).join();
         Quorate client = open("a");
+        AtomicInteger bookings = new AtomicInteger();
+        Supplier<CompletableFuture<Void>> book = () -> client.lock("seats")
+                .callAsync(lease -> client.circuitBreaker("bank")
+                        .callAsync(() -> reply.thenCompose(response -> saveSlowly(bookings, bookings.get() + 1))));
+        CompletableFuture<Void> first = book.get();
+        settle();
 
-        client.circuitBreaker("bank").call(() -> completed).complete("reply");
-        client.circuitBreaker("bank").call(() -> cancelled).cancel(true);
+        first.completeExceptionally(new TimeoutException());
+        await(book.get());
 
-        assertThat(completed).isCompletedWithValue("reply");
-        assertThat(cancelled).isCancelled();
+        assertThat(bookings).hasValue(2);
+    }
+
+    private CompletableFuture<Void> saveSlowly(AtomicInteger row, int value) {
+        return CompletableFuture.runAsync(() -> row.set(value), save -> time().after(Duration.ofSeconds(1), save));
     }
 
     private void loseLeasesOf(Quorate client) {
@@ -189,7 +244,6 @@ final class WrappedWorkTest extends ModelClients {
         altered.clear();
     }
 
-    /** The first element is the control. */
     private static List<List<Wrapper>> wrappings() {
         List<List<Wrapper>> all = new ArrayList<>(List.of(List.of()));
         for (Wrapper inner : Wrapper.values()) {

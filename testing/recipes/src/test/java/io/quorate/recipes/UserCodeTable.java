@@ -37,6 +37,7 @@ import io.quorate.leader.Leadership;
 import io.quorate.lease.FencingGate;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.StoppableFuture;
 import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.RecipeState;
 import io.quorate.shard.ShardOwner;
@@ -270,6 +271,15 @@ final class UserCodeTable {
                         (user, lock) -> user.expectOutcome(() -> lock.tryRun(LONG, lease -> user.act()))),
                 lock("Acquirable.call", (user, lock) -> user.expectOutcome(() -> lock.call(LONG, user::returning))),
                 lock("Acquirable.callAsync", (user, lock) -> user.expectOutcome(lock.callAsync(lease -> user.stage()))),
+                lock("StoppableFuture.of", (user, lock) -> {
+                    CompletableFuture<String> work = new CompletableFuture<>();
+                    CompletableFuture<String> result = lock.callAsync(lease -> StoppableFuture.of(work, () -> {
+                        work.cancel(true);
+                        user.act();
+                    }));
+                    user.pass(1);
+                    result.cancel(true);
+                }),
                 lock("LockLease.onRevokeRequested", (user, lock) -> {
                     LockLease lease = user.time.await(lock.acquireAsync());
                     lease.onRevokeRequested(request -> user.act());

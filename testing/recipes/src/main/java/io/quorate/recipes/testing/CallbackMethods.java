@@ -7,9 +7,11 @@ import io.quorate.config.ConfigCodec;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.spi.Ticker;
 import io.quorate.value.ValueCodec;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds the methods of the public API that take a callback, for the tests of faulty user code. */
@@ -32,6 +34,15 @@ public final class CallbackMethods {
 
     /** Returns the methods that need a row, such as {@code Watcher.onChange}. */
     public static List<String> all() {
+        return matching(method -> true);
+    }
+
+    /** Returns those of the methods that take asynchronous work. */
+    public static List<String> asynchronous() {
+        return matching(method -> method.toGenericString().matches(".*\\(.*(CompletionStage|Future|AsyncLeaseTask).*"));
+    }
+
+    private static List<String> matching(Predicate<Method> condition) {
         return new ClassFileImporter()
                 .importUrls(RecipeModules.all()).stream()
                         .filter(type -> !type.getPackageName().matches(".*\\.(internal|spi|jackson)\\b.*"))
@@ -40,6 +51,7 @@ public final class CallbackMethods {
                         .flatMap(type -> Stream.of(type.getDeclaredMethods()))
                         .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
                         .filter(method -> Stream.of(method.getParameterTypes()).anyMatch(CallbackMethods::isCallback))
+                        .filter(condition)
                         .map(method -> method.getDeclaringClass()
                                         .getName()
                                         .replaceAll(".*\\.", "")

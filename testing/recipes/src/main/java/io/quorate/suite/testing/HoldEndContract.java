@@ -17,6 +17,7 @@ import io.quorate.lease.Lease;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.LockEvent;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.StoppableFuture;
 import io.quorate.recipe.CompetingRecipe;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
@@ -69,14 +70,14 @@ public abstract class HoldEndContract extends RecipeContract {
     enum Way {
         RUN,
         RUN_ASYNC,
-        /** Stops when a dependent of its future sees a cancellation, as Kotlin's {@code future { }} does. */
-        COROUTINE,
-        /** In this way and the next four, the task returns the future of another recipe, which runs the work. */
+        /** In this way and the next two, the task returns the future of another recipe, which runs the work. */
         ASYNC_IN_BREAKER,
         ASYNC_IN_BLOCKING_BREAKER,
         ASYNC_IN_SECOND_LOCK,
-        COROUTINE_IN_BREAKER,
-        COROUTINE_IN_SECOND_LOCK,
+        /** Returns a {@link StoppableFuture}, whose action is the signal to stop. */
+        STOPPABLE,
+        STOPPABLE_AROUND_BREAKER,
+        STOPPABLE_IN_SECOND_LOCK,
         ACQUIRE,
         JAVA_LOCK,
         WRITE_LOCK,
@@ -91,16 +92,18 @@ public abstract class HoldEndContract extends RecipeContract {
         /** Returns at its interrupt, which comes before the lease expires. */
         PROMPT_ELECTION,
         ASYNC_ELECTION,
+        STOPPABLE_ELECTION,
         JOB,
-        SHARD;
+        STOPPABLE_JOB,
+        SHARD,
+        STOPPABLE_SHARD;
 
-        boolean obeysAtOnce() {
-            return Set.of(COROUTINE, COROUTINE_IN_BREAKER, COROUTINE_IN_SECOND_LOCK, PROMPT_ELECTION)
-                    .contains(this);
+        boolean returnsPlainFuture() {
+            return EnumSet.range(RUN_ASYNC, ASYNC_IN_SECOND_LOCK).contains(this);
         }
 
-        boolean usesCallAsync() {
-            return EnumSet.range(RUN_ASYNC, COROUTINE_IN_SECOND_LOCK).contains(this);
+        boolean isJob() {
+            return this == JOB || this == STOPPABLE_JOB;
         }
 
         boolean closesOnlyIfHeld() {
@@ -124,7 +127,7 @@ public abstract class HoldEndContract extends RecipeContract {
 
         /** A closing client lets these tasks finish without a signal. The lock guide lists the same exceptions. */
         boolean signals(Way way) {
-            return this != CLOSED_CLIENT || !(way.usesCallAsync() || way == Way.JAVA_LOCK || way == Way.JOB);
+            return this != CLOSED_CLIENT || !(way.returnsPlainFuture() || way == Way.JAVA_LOCK || way.isJob());
         }
 
         LossCause causeFor(Way way) {
@@ -217,7 +220,6 @@ public abstract class HoldEndContract extends RecipeContract {
         private final End end;
         private final Quorate holder;
         private final Duration closeTimeout;
-        private final List<CompletableFuture<?>> coroutines = new CopyOnWriteArrayList<>();
         private final AtomicInteger begun = new AtomicInteger();
         private final List<CompetingRecipe> recipes = new CopyOnWriteArrayList<>();
         private final List<LossCause> causesOfEvents = new CopyOnWriteArrayList<>();
@@ -267,7 +269,7 @@ public abstract class HoldEndContract extends RecipeContract {
         boolean reportsTrueCause() {
             LossCause cause = end.causeFor(way);
             return (way == Way.JAVA_LOCK || causeOfCallback == cause)
-                    && (way == Way.JOB || way == Way.SHARD || causesOfEvents.indexOf(cause) == 0);
+                    && (way.compareTo(Way.JOB) >= 0 || causesOfEvents.indexOf(cause) == 0);
         }
 
         void end() {
@@ -291,11 +293,10 @@ public abstract class HoldEndContract extends RecipeContract {
 
         void compete(Quorate client) {
             String name = way.name();
-            LeaderElection.Builder election = LeaderElection.builder(name).closeTimeout(closeTimeout);
             switch (way) {
                 case RUN -> run(client.lock(name));
                 case RUN_ASYNC -> client.lock(name).callAsync(this::workWhileHeld);
-                case COROUTINE -> client.lock(name).callAsync(this::workUntilCancelled);
+                case STOPPABLE -> client.lock(name).callAsync(this::workUntilStopped);
                 case ASYNC_IN_BREAKER ->
                     client.lock(name)
                             .callAsync(held -> client.circuitBreaker(name).callAsync(() -> workWhileHeld(held)));
@@ -304,12 +305,10 @@ public abstract class HoldEndContract extends RecipeContract {
                             .callAsync(held -> client.circuitBreaker(name).call(() -> workWhileHeld(held)));
                 case ASYNC_IN_SECOND_LOCK ->
                     client.lock(name).callAsync(held -> secondLock(client).callAsync(inner -> workWhileHeld(held)));
-                case COROUTINE_IN_BREAKER ->
-                    client.lock(name)
-                            .callAsync(held -> client.circuitBreaker(name).callAsync(() -> workUntilCancelled(held)));
-                case COROUTINE_IN_SECOND_LOCK ->
-                    client.lock(name)
-                            .callAsync(held -> secondLock(client).callAsync(inner -> workUntilCancelled(held)));
+                case STOPPABLE_AROUND_BREAKER ->
+                    client.lock(name).callAsync(held -> workInBreakerUntilStopped(client, held));
+                case STOPPABLE_IN_SECOND_LOCK ->
+                    client.lock(name).callAsync(held -> secondLock(client).callAsync(inner -> workUntilStopped(held)));
                 case ACQUIRE -> acquire(client.lock(name));
                 case JAVA_LOCK ->
                     threads.submit(() -> workUnder(client.lock(name).asJavaLock()));
@@ -321,22 +320,29 @@ public abstract class HoldEndContract extends RecipeContract {
                     closeIfHeld(client.readWriteLock(name).writeLock());
                 case SEMAPHORE_CLOSED_IF_HELD -> closeIfHeld(client.semaphore(name, 1));
                 case MULTI_LOCK_CLOSED_IF_HELD -> closeIfHeld(client.multiLock(List.of(name, name + "-2")));
-                case ELECTION, PROMPT_ELECTION ->
-                    start(election.task(this::workOnThread).build(client));
-                case ASYNC_ELECTION ->
-                    start(election.asyncTask(term -> workAsync(term, term::shouldStop))
-                            .build(client));
-                case JOB ->
-                    start(ScheduledJob.builder(name, Schedule.every(Duration.ofSeconds(1)))
-                            .task(this::workOnThread)
-                            .closeTimeout(closeTimeout)
-                            .build(client));
-                case SHARD ->
-                    start(ShardOwner.builder(name, 1)
-                            .task(this::workOnThread)
-                            .closeTimeout(closeTimeout)
-                            .build(client));
+                default -> start(recipe(client));
             }
+        }
+
+        private CompetingRecipe recipe(Quorate client) {
+            LeaderElection.Builder election = LeaderElection.builder(way.name()).closeTimeout(closeTimeout);
+            ScheduledJob.Builder job = ScheduledJob.builder(way.name(), Schedule.every(Duration.ofSeconds(1)))
+                    .closeTimeout(closeTimeout);
+            ShardOwner.Builder shard = ShardOwner.builder(way.name(), 1).closeTimeout(closeTimeout);
+            return switch (way) {
+                case ELECTION, PROMPT_ELECTION ->
+                    election.task(this::workOnThread).build(client);
+                case ASYNC_ELECTION ->
+                    election.asyncTask(term -> workAsync(term, term::shouldStop))
+                            .build(client);
+                case STOPPABLE_ELECTION ->
+                    election.asyncTask(this::workUntilStopped).build(client);
+                case JOB -> job.task(this::workOnThread).build(client);
+                case STOPPABLE_JOB -> job.asyncTask(this::workUntilStopped).build(client);
+                case SHARD -> shard.task(this::workOnThread).build(client);
+                case STOPPABLE_SHARD -> shard.asyncTask(this::workUntilStopped).build(client);
+                default -> throw new AssertionError(way);
+            };
         }
 
         /** Each client has its own second lock, so that only the first one keeps their tasks apart. */
@@ -397,12 +403,16 @@ public abstract class HoldEndContract extends RecipeContract {
             }
         }
 
-        private CompletableFuture<Void> workUntilCancelled(Lease held) {
-            AtomicBoolean isCancelled = new AtomicBoolean();
-            CompletableFuture<Void> future = workAsync(held, isCancelled::get);
-            future.whenComplete((done, failure) -> isCancelled.set(future.isCancelled()));
-            coroutines.add(future);
-            return future;
+        private CompletableFuture<Void> workUntilStopped(Lease held) {
+            AtomicBoolean isStopped = new AtomicBoolean();
+            return StoppableFuture.of(workAsync(held, isStopped::get), () -> isStopped.set(true));
+        }
+
+        private CompletableFuture<Void> workInBreakerUntilStopped(Quorate client, Lease held) {
+            AtomicBoolean isStopped = new AtomicBoolean();
+            return StoppableFuture.of(
+                    client.circuitBreaker(way.name()).callAsync(() -> workAsync(held, isStopped::get)),
+                    () -> isStopped.set(true));
         }
 
         private CompletableFuture<Void> workWhileHeld(Lease held) {
@@ -429,7 +439,7 @@ public abstract class HoldEndContract extends RecipeContract {
                 held.onLost(cause -> causeOfCallback = cause);
             }
             isWorking = true;
-            boolean obeys = end == End.CUT_OFF || way.obeysAtOnce();
+            boolean obeys = end == End.CUT_OFF || way == Way.PROMPT_ELECTION;
             while (!mayEnd && !(obeys && isTold)) {
                 RealTime.sleep(Duration.ofMillis(20), "paces the task");
                 if (signal.getAsBoolean()) {
@@ -441,9 +451,7 @@ public abstract class HoldEndContract extends RecipeContract {
         }
 
         private void beginSuccessor() {
-            // A cancelled coroutine takes no further step, although its thread here needs a moment to notice.
-            boolean isCancelled = !coroutines.isEmpty() && coroutines.get(0).isCancelled();
-            if (isWorking && !isCancelled) {
+            if (isWorking) {
                 failures.add(way + " overlaps");
             }
             begun.incrementAndGet();

@@ -2,6 +2,7 @@ package io.quorate.spring.internal.calls;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.lease.StoppableFuture;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -62,7 +63,13 @@ record AsyncMethod(Method method, LeaseSource source, ThreadLeases current, Supp
             return Monos.perSubscription(method, current, copies, (call, copy) -> run(call, copy, Runnable::run));
         }
         MethodInvocation copy = copies.get();
-        return run(AsyncCall.ofFuture(method, copy.getArguments(), current), copy, captureContext());
+        AsyncCall call = AsyncCall.ofFuture(method, copy.getArguments(), current);
+        CompletableFuture<@Nullable Object> outcome = run(call, copy, captureContext());
+        // A second annotation on the method sees this result instead of the method's own future.
+        CompletableFuture<@Nullable Object> result =
+                StoppableFuture.of(outcome, () -> call.stopRequest().complete(null));
+        result.whenComplete((value, failure) -> outcome.cancel(false));
+        return result;
     }
 
     private CompletableFuture<@Nullable Object> run(AsyncCall call, MethodInvocation copy, Executor callerContext) {
@@ -87,8 +94,9 @@ record AsyncMethod(Method method, LeaseSource source, ThreadLeases current, Supp
     }
 
     /** Continues an invocation on this thread. Aspects further inside look for the invocation on their thread. */
-    static AsyncWork proceed(AsyncCall call, MethodInvocation invocation, Executor callerContext, AsyncWork work) {
+    static CompletableFuture<@Nullable Object> proceed(
+            AsyncCall call, MethodInvocation invocation, Executor callerContext, AsyncWork work) {
         callerContext.execute(() -> call.begin(work, () -> ExposeInvocationInterceptor.INSTANCE.invoke(invocation)));
-        return work;
+        return StoppableFuture.of(work, work::askToStop);
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.spring.internal.calls;
 
 import io.micrometer.observation.Observation;
+import io.quorate.lease.StoppableFuture;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,11 +54,12 @@ final class Monos {
                 Stream.concat(workIn(context).stream(), current.asyncWork().stream())
                         .distinct()
                         .toList(),
-                (mono, around) -> ((Mono<?>) mono)
+                (mono, around) -> StoppableFuture.of(((Mono<?>) mono)
                         .contextWrite(
                                 Context.of(context).put(AsyncWork.class, around).readOnly())
-                        .toFuture(),
-                AsyncMethod.HAS_REACTIVE_TRANSACTIONS && ReactiveTransactions.isActive(context));
+                        .toFuture()),
+                AsyncMethod.HAS_REACTIVE_TRANSACTIONS && ReactiveTransactions.isActive(context),
+                new CompletableFuture<>());
     }
 
     /** Returns the annotated calls that surround a subscriber. */

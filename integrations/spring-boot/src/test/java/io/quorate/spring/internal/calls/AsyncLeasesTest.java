@@ -257,14 +257,15 @@ final class AsyncLeasesTest {
 
         terms.get(0).stepDown();
         pass(1);
-        assertFailed(call, "its term has to end");
         assertThat(endless).isNotDone();
         assertThat(orders.lead(null, term -> endless)).as("a further call").isCompleted();
         pass(60);
         assertThat(endless).isNotDone();
+        assertThat(call).isNotDone();
         assertThat(terms.get(0).isHeld()).isTrue();
         endless.complete(null);
         pass(1);
+        assertThat(call).isCompleted();
         assertThat(terms.get(0).isHeld()).isFalse();
     }
 

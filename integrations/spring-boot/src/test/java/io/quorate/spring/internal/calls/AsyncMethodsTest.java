@@ -12,6 +12,7 @@ import io.quorate.job.JobRun;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.StoppableFuture;
 import io.quorate.lock.DistributedLock;
 import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.CurrentLease;
@@ -146,6 +147,12 @@ public final class AsyncMethodsTest {
         }
 
         @LeaderOnly("leader")
+        @Locked("a")
+        CompletableFuture<Void> leadAndLock(Supplier<CompletableFuture<Void>> work) {
+            return work.get();
+        }
+
+        @LeaderOnly("leader")
         CompletableFuture<Void> leadWithFuture(Supplier<CompletableFuture<Void>> work) {
             return work.get();
         }
@@ -175,7 +182,7 @@ public final class AsyncMethodsTest {
 
         @ClusterScheduled(name = "future", every = "1s", closeTimeout = "10ms")
         CompletableFuture<Void> export() {
-            return futureWork;
+            return StoppableFuture.of(futureWork);
         }
     }
 
@@ -223,7 +230,7 @@ public final class AsyncMethodsTest {
     @Test
     @Gate
     void timeoutsAimedAtTheGrantLeaveNothingHeld() throws InterruptedException {
-        aimAtGrant(work -> Mono.fromFuture(() -> lock.callAsync(lease -> work.toFuture())));
+        aimAtGrant(work -> Mono.fromFuture(() -> lock.callAsync(lease -> StoppableFuture.of(work.toFuture()))));
         aimAtGrant(work -> orders.mono(null, lease -> work));
     }
 
@@ -249,20 +256,56 @@ public final class AsyncMethodsTest {
         });
         cancelSurroundingLock(orders::future);
         cancelSurroundingLock(orders::leadWithFuture);
-        cancelSurroundingLock(
-                work -> orders.future(() -> quorate.circuitBreaker("bank").callAsync(work)));
+        cancelSurroundingLock(work -> orders.future(
+                () -> StoppableFuture.of(quorate.circuitBreaker("bank").callAsync(work))));
     }
 
     private void cancelSurroundingLock(Function<Supplier<CompletableFuture<Void>>, CompletableFuture<Void>> method)
             throws InterruptedException {
         CompletableFuture<Void> work = Mono.<Void>never().toFuture();
-        CompletableFuture<Void> call = quorate.lock("outer").callAsync(lease -> method.apply(() -> work));
+        CompletableFuture<Void> call =
+                quorate.lock("outer").callAsync(lease -> method.apply(() -> StoppableFuture.of(work)));
         awaitSubscriber(work);
 
         call.cancel(true);
 
         quorate.lock("outer").acquire(LIMIT).close();
         assertThat(work).isCancelled();
+    }
+
+    @Test
+    void termStopsAFutureUnderTwoAnnotations() {
+        CompletableFuture<Leadership> term = new CompletableFuture<>();
+        CompletableFuture<Void> work = new CompletableFuture<>();
+        AtomicBoolean isStopped = new AtomicBoolean();
+        CompletableFuture<Void> call = orders.leadAndLock(() -> {
+            term.complete(current.leadership());
+            return StoppableFuture.of(work, () -> isStopped.set(true));
+        });
+
+        term.join().stepDown();
+
+        eventually(isStopped::get);
+        assertThat(term.join().isHeld()).isTrue();
+        work.cancel(true);
+        assertFails(call, OwnershipLostException.class);
+    }
+
+    @Test
+    void monoWhoseCancellationThrowsReleasesItsLock() throws InterruptedException {
+        AtomicBoolean hasBegun = new AtomicBoolean();
+        Mono<String> work = Mono.<String>never()
+                .doOnRequest(count -> hasBegun.set(true))
+                .doOnCancel(() -> {
+                    // Reactor would catch an ordinary exception itself.
+                    throw new NoClassDefFoundError("com/example/Cleanup");
+                });
+        CompletableFuture<String> call = orders.mono(null, lease -> work).toFuture();
+        eventually(hasBegun::get);
+
+        call.cancel(true);
+
+        lock.acquire(LIMIT).close();
     }
 
     @Test
@@ -279,11 +322,12 @@ public final class AsyncMethodsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true,true", "true,false", "false,false"})
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
     void lossCancelsTheWorkAndFailsTheCall(boolean isMono, boolean isShutdown) throws InterruptedException {
         CompletableFuture<String> work = new CompletableFuture<>();
-        CompletableFuture<String> call =
-                isMono ? orders.mono(null, lease -> Mono.fromFuture(work)).toFuture() : orders.future(() -> work);
+        CompletableFuture<String> call = isMono
+                ? orders.mono(null, lease -> Mono.fromFuture(work)).toFuture()
+                : orders.future(() -> StoppableFuture.of(work));
         awaitSubscriber(work);
 
         if (isShutdown) {
@@ -381,10 +425,11 @@ public final class AsyncMethodsTest {
         term.join().stepDown();
 
         assertFails(mono, OwnershipLostException.class);
-        assertFails(future, OwnershipLostException.class);
         eventually(monoWork::isCancelled);
         assertThat(term.join().isHeld()).isTrue();
+        assertThat(future).isNotDone();
         assertThat(futureWork.complete(null)).isTrue();
+        assertThat(future).succeedsWithin(LIMIT);
         eventually(() -> !term.join().isHeld());
         orders.lead(Assertions::fail).block(LIMIT);
         orders.leadWithFuture(Assertions::fail).join();
@@ -393,14 +438,15 @@ public final class AsyncMethodsTest {
 
     @Test
     @Full
-    void shutdownCancelsTheFutureOfAnAbandonedTerm() {
+    void shutdownFailsTheCallOfAnAbandonedTerm() {
         CompletableFuture<Void> work = new CompletableFuture<>();
-        orders.leadWithFuture(() -> work);
+        CompletableFuture<Void> call = orders.leadWithFuture(() -> work);
         awaitSubscriber(work);
 
         application.close();
 
-        eventually(work::isCancelled);
+        assertFails(call, OwnershipLostException.class);
+        assertThat(work).isNotDone();
     }
 
     @Test
