@@ -135,6 +135,15 @@ public final class AsyncMethodsTest {
             return Mono.just("busy " + id);
         }
 
+        @Locked(value = "outer", waitTime = "0s", fallback = "insteadOfOuter")
+        CompletableFuture<Void> tryOuter(Supplier<CompletableFuture<Void>> work) {
+            throw new AssertionError("the lock is taken");
+        }
+
+        CompletableFuture<Void> insteadOfOuter(Supplier<CompletableFuture<Void>> work) {
+            return work.get();
+        }
+
         @Locked(value = "a", waitTime = "10ms")
         CompletionStage<String> waitBriefly() {
             return CompletableFuture.completedStage("got");
@@ -255,6 +264,7 @@ public final class AsyncMethodsTest {
             return leads.get();
         });
         cancelSurroundingLock(orders::future);
+        cancelSurroundingLock(orders::tryOuter);
         cancelSurroundingLock(orders::leadWithFuture);
         cancelSurroundingLock(work -> orders.future(
                 () -> StoppableFuture.of(quorate.circuitBreaker("bank").callAsync(work))));
