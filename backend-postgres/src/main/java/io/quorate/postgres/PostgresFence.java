@@ -117,7 +117,8 @@ public final class PostgresFence {
 
     /**
      * Protects the connection's current transaction with a lease. You can call this method at any point in the
-     * transaction. If it throws, the transaction cannot commit, so roll it back.
+     * transaction. If it throws, roll the transaction back. The transaction then cannot commit, except if this method
+     * has refused a connection that hides PostgreSQL's JDBC driver, as some pools do.
      *
      * <p>If the lease ends after this call, the commit fails with an exception that {@link #isRefusal} recognizes. At
      * an isolation level above {@code READ COMMITTED}, the commit fails with a serialization failure (SQLSTATE 40001)
@@ -131,8 +132,8 @@ public final class PostgresFence {
      * this call, the transaction has the same role as before.
      *
      * @throws OwnershipLostException if the lease has ended
-     * @throws IllegalArgumentException if the connection is in auto-commit mode, is connected to a standby, or is not
-     *     connected to the backend's database
+     * @throws IllegalArgumentException if the connection hides the driver, is in auto-commit mode, is connected to a
+     *     standby, or is not connected to the backend's database
      * @throws SQLException if the statement fails for another reason
      */
     public void protect(Connection connection, Lease lease) throws SQLException {
