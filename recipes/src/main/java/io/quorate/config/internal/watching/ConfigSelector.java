@@ -218,7 +218,8 @@ final class ConfigSelector<T> {
         }
         if (!offer.hasHead() && offer.published().entries().isEmpty() && current == null) {
             // The instance is waiting for the first publish, which is no rejection.
-            missing = "nothing is published under " + settings.keys().root() + ": " + String.join("; ", problems);
+            missing = "nothing is published under " + settings.keys().root() + ": " + String.join("; ", problems)
+                    + "; publish a value, or give the setting a default";
         } else {
             reject(offer.published().revision(), Origin.BACKEND, problems);
         }

@@ -235,7 +235,9 @@ final class ConfigOperatorTest extends ConfigModel {
         Quorate client = open("a");
         ConfigWatcher<Limits> watcher = watcher().start(client);
         pass(1);
-        assertThatThrownBy(watcher::current).hasMessageContaining("nothing is published under /config/shop: min");
+        assertThatThrownBy(watcher::current)
+                .hasMessageContainingAll(
+                        "nothing is published under /config/shop: min", "publish a value", "a default");
         assertThat(watcher.rejection()).isEmpty();
 
         long revision = publish(client, limits(2, 1));
