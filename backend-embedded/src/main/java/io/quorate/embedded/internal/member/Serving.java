@@ -546,13 +546,20 @@ public final class Serving {
             observer.onApplied(txn, index);
         }
         if (isServing()) {
+            boolean isExpiry = txn instanceof Txn.CloseSession close && close.expired();
+            if (isExpiry) {
+                // Before the watches, or the session would mistake the removal of its tickets for an eviction.
+                notifySession(txn, index);
+            }
             watches.dispatch(index, txn.changes());
             // The map is mostly empty, and the check saves boxing the index.
             Reply control = controlsAt.isEmpty() ? null : controlsAt.remove(index);
             if (control != null) {
                 control.onReply(index, txn.result());
             }
-            notifySession(txn, index);
+            if (!isExpiry) {
+                notifySession(txn, index);
+            }
             runWaiting(index);
         }
         if (leadership != null) {

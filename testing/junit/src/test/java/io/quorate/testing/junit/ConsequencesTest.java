@@ -8,6 +8,7 @@ import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderLatch;
+import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.BackendView.Role;
 import io.quorate.spi.Session;
@@ -44,6 +45,17 @@ class ConsequencesTest {
         assertThat(reported).isTrue();
         assertThat(next).isCompleted();
         next.join().close();
+    }
+
+    @RepeatedTest(RUNS)
+    void lostLockNamesTheExpiry(Quorate ana, Faults faults) throws InterruptedException {
+        LockLease lease = ana.lock("report").acquire();
+        CompletableFuture<LossCause> cause = new CompletableFuture<>();
+        lease.onLost(cause::complete);
+
+        faults.expire(ana);
+
+        assertThat(cause).isCompletedWithValue(LossCause.SESSION_EXPIRED);
     }
 
     @RepeatedTest(RUNS)
