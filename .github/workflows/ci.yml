@@ -1,4 +1,5 @@
 # Runs the gate for each push and pull request, and the full tier each night.
+# This workflow has not run on GitHub yet. It was checked only by reading and with actionlint.
 name: CI
 
 on:
@@ -25,8 +26,13 @@ jobs:
     container:
       image: debian:bookworm
       # Tests kill processes, and need the dead ones to disappear.
-      options: --init --shm-size 1g
-    timeout-minutes: 150
+      # The full tier also mounts small disks, creates namespaces for Kubernetes, and uses the IPv6 loopback address.
+      options: >-
+        --init --shm-size 1g
+        ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
+        && '--privileged --sysctl net.ipv6.conf.all.disable_ipv6=0' || '' }}
+    # The full tier once took 146 minutes.
+    timeout-minutes: 300
     steps:
       - name: Install git and Maven
         run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git maven procps xz-utils
@@ -37,6 +43,9 @@ jobs:
           persist-credentials: false
       - name: Trust the checkout, which belongs to another user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # Maven uses root's home folder, but the cache and the scripts use HOME, which GitHub sets to another folder.
+      - name: Share Maven's downloads with the cache and the scripts
+        run: mkdir -p "$HOME/.m2" && ln -s "$HOME/.m2" /root/.m2
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
@@ -49,6 +58,14 @@ jobs:
         if: env.TIER == 'full'
         with:
           node-version: 20
+      # The stage neighbours installs Gradle with micromamba, and the stage kubernetes its control plane and Helm.
+      - uses: mamba-org/setup-micromamba@v2
+        if: env.TIER == 'full'
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+          generate-run-shell: false
+          post-cleanup: none
       - name: Run the tier
         shell: bash
         env:
