@@ -61,7 +61,8 @@ final class CommittedSequence {
         for (LogRecord record : records) {
             boolean fits = record.index() == oracle.lastIndex() + 1 && record.prevHash() == lastHash;
             if (!fits) {
-                violations.add("N1: member " + id + " has " + record + ", which contradicts the committed records");
+                violations.add("AcknowledgedIsCommitted: member " + id + " has " + record
+                        + ", which contradicts the committed records");
                 return;
             }
             apply(record);
@@ -74,19 +75,21 @@ final class CommittedSequence {
             oracle.apply(record);
         } catch (PropertyViolated violation) {
             String what = String.valueOf(violation.getMessage());
-            violations.add(
-                    (what.startsWith("WritesOnce") || what.startsWith("OperationsOnce") ? "N2: " : "N5: ") + what);
+            violations.add((what.startsWith("WritesOnce") || what.startsWith("OperationsOnce")
+                            ? "NoExtraWrites: "
+                            : "EphemeralOwnership: ")
+                    + what);
         }
     }
 
     /**
-     * N14: compares a member's state, which may come from its log or from a received snapshot, with the committed
+     * Compares a member's state, which may come from its log or from a received snapshot, with the committed
      * transactions.
      */
     void compare(ProcessEnsemble.Status status) {
         boolean known = status.applied() > 0 && status.applied() <= oracle.lastIndex();
         if (known && violations.isEmpty() && oracle.digestAt(status.applied()) != status.digest()) {
-            violations.add("N14: a member has a wrong state after record " + status.applied());
+            violations.add("StateDigest: a member has a wrong state after record " + status.applied());
         }
     }
 }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * N10: checks that each watcher of the configuration showed only committed revisions, complete and in order, and
- * finally the last one.
+ * Checks that each watcher of the configuration showed only committed revisions, complete and in order, and finally the
+ * last one.
  */
 final class ConfigChecks {
 
@@ -40,12 +40,12 @@ final class ConfigChecks {
                 sightings++;
                 long revision = Long.parseLong(words[2]);
                 if (revision <= last) {
-                    violations.add("N10: " + process + " shows revision " + revision + " after " + last);
+                    violations.add("ConfigConsistency: " + process + " shows revision " + revision + " after " + last);
                 }
                 String committed = committedAt(revision);
                 if (!words[3].equals(committed)) {
-                    violations.add("N10: " + process + " shows " + words[3] + " of revision " + revision + ", which is "
-                            + committed);
+                    violations.add("ConfigConsistency: " + process + " shows " + words[3] + " of revision " + revision
+                            + ", which is " + committed);
                 }
                 last = revision;
             }
@@ -56,8 +56,8 @@ final class ConfigChecks {
     /** Checks that a watcher finally shows the last published revision. */
     void checkLast(String process, long last, long published) {
         if (last < published) {
-            violations.add(
-                    "N10: " + process + " shows revision " + last + " at the end, but " + published + " was published");
+            violations.add("ConfigConsistency: " + process + " shows revision " + last + " at the end, but " + published
+                    + " was published");
         }
     }
 

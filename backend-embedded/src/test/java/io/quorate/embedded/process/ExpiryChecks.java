@@ -4,7 +4,7 @@ import io.quorate.embedded.sim.Oracle;
 import java.util.Collection;
 import java.util.List;
 
-/** N6: checks that the sessions of dead processes end. */
+/** Checks that the sessions of dead processes end. */
 final class ExpiryChecks {
 
     private final Oracle oracle;
@@ -22,7 +22,7 @@ final class ExpiryChecks {
     List<String> leftByTheDead(Collection<String> alive) {
         return oracle.state().sessions().stream()
                 .filter(session -> alive.stream().noneMatch(session.ownerName()::startsWith))
-                .map(session -> "N6: the process of " + session + " died long ago")
+                .map(session -> "DeadSessionsExpire: the process of " + session + " died long ago")
                 .toList();
     }
 }

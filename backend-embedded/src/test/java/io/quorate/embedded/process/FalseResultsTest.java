@@ -110,20 +110,20 @@ class FalseResultsTest {
     void acknowledgedButUncommittedWriteIsDetected() {
         notifiedOfAll();
         reported(new VersionedStore.Create("kv/1/k2", "v9"), true, new VersionedStore.Committed(5));
-        assertFound("N1");
+        assertFound("AcknowledgedIsCommitted");
     }
 
     @Test
     void acknowledgedWriteOfADifferentValueIsDetected() {
         reported(new VersionedStore.Create(KEY, "v9"), true, new VersionedStore.Committed(2));
-        assertFound("N1");
+        assertFound("AcknowledgedIsCommitted");
     }
 
     @Test
     void failedButCommittedWriteIsDetected() {
         operations.add(
                 new ClientOperation(1, 1, new VersionedStore.Create(KEY, "v1"), true, 1, 2, Outcome.FAILED, null));
-        assertFound("N2");
+        assertFound("NoExtraWrites");
     }
 
     @Test
@@ -132,7 +132,7 @@ class FalseResultsTest {
                 new VersionedStore.Create(KEY, "v1"),
                 true,
                 new VersionedStore.Refused(0, VersionedStore.Reason.KEY_EXISTS));
-        assertThat(judged()).anyMatch(violation -> violation.startsWith("N2"));
+        assertThat(judged()).anyMatch(violation -> violation.startsWith("NoExtraWrites"));
     }
 
     @Test
@@ -149,7 +149,7 @@ class FalseResultsTest {
     void staleReadOfTheLatestStateIsDetected() {
         notifiedOfAll();
         read(true, found("v2", 3));
-        assertFound("N3");
+        assertFound("Linearizability");
     }
 
     @Test
@@ -158,28 +158,28 @@ class FalseResultsTest {
         notifiedOfAll();
         reported(new VersionedStore.Create("kv/0/k2", "w1"), true, new VersionedStore.Committed(5));
         read(true, new VersionedStore.Absent());
-        assertFound("N3");
+        assertFound("Linearizability");
     }
 
     @Test
     void sessionThatMissesItsOwnWriteIsDetected() {
         notifiedOfAll();
         read(false, found("v1", 2));
-        assertFound("N4");
+        assertFound("SessionConsistency");
     }
 
     @Test
     void sessionThatGoesBackIsDetected() {
         read(false, found("v2", 3));
         read(false, found("v1", 2));
-        assertFound("N4");
+        assertFound("SessionConsistency");
     }
 
     @Test
     void readOfALaterWriteIsDetected() {
         read(false, found("v3", 4));
         notifiedOfAll();
-        assertThat(judged()).anyMatch(violation -> violation.startsWith("N4"));
+        assertThat(judged()).anyMatch(violation -> violation.startsWith("SessionConsistency"));
     }
 
     /** Checks lines of a watch. The model of the watch itself is shared with the simulation. */
@@ -223,19 +223,19 @@ class FalseResultsTest {
         write(new NodeChange.Updated("/" + KEY, bytes("v4")));
         assertThat(watched("! session 1", containers(initial()), "! batch 1 5 false false " + put(5, "v4")))
                 .isNotEmpty()
-                .allMatch(violation -> violation.startsWith("N7"));
+                .allMatch(violation -> violation.startsWith("WatchConsistency"));
     }
 
     @Test
     void replyThatOvertakesTheWatchIsDetected() {
         assertThat(watched("! session 1", containers(initial()), "7 committed 1 4", next()))
                 .isNotEmpty()
-                .allMatch(violation -> violation.startsWith("N7"));
+                .allMatch(violation -> violation.startsWith("WatchConsistency"));
     }
 
     private static List<String> alone(Held... held) {
         HeldChecks checks = new HeldChecks();
-        checks.checkAlone("N8", List.of(held));
+        checks.checkAlone("ExclusiveLock", List.of(held));
         return checks.violations();
     }
 
@@ -257,7 +257,7 @@ class FalseResultsTest {
         HeldChecks checks = new HeldChecks();
         checks.checkGuarded(
                 List.of(new GuardedWrite(7, new Held("a", 1, 0, 0)), new GuardedWrite(6, new Held("b", 2, 0, 0))));
-        assertThat(checks.violations()).singleElement().asString().startsWith("N8");
+        assertThat(checks.violations()).singleElement().asString().startsWith("ExclusiveLock");
     }
 
     private static List<String> terms(String... lines) {
@@ -317,7 +317,7 @@ class FalseResultsTest {
         checks.checkLast("p", 7, 7);
         assertThat(checks.violations()).isEmpty();
         checks.checkLast("p", 6, 7);
-        assertThat(checks.violations()).singleElement().asString().startsWith("N10");
+        assertThat(checks.violations()).singleElement().asString().startsWith("ConfigConsistency");
     }
 
     @Test
@@ -327,7 +327,7 @@ class FalseResultsTest {
         assertThat(checks.leftByTheDead(List.of("d")))
                 .singleElement()
                 .asString()
-                .startsWith("N6");
+                .startsWith("DeadSessionsExpire");
         commit(EXPIRED);
         assertThat(checks.leftByTheDead(List.of("d"))).isEmpty();
     }
@@ -375,19 +375,19 @@ class FalseResultsTest {
         assertThat(sequence(mine).violations()).isEmpty();
         CommittedSequence forked = sequence(mine);
         forked.append(2, other.subList(2, 3));
-        assertFound("N1", forked);
-        assertFound("N1", sequence(other.subList(1, 2)));
+        assertFound("AcknowledgedIsCommitted", forked);
+        assertFound("AcknowledgedIsCommitted", sequence(other.subList(1, 2)));
     }
 
     @Test
     void operationCommittedTwiceIsDetected() {
         Txn once = wrote(1, created(NodeKind.PERSISTENT));
-        assertFound("N2", sequence(log(OPENED, once, once)));
+        assertFound("NoExtraWrites", sequence(log(OPENED, once, once)));
     }
 
     @Test
     void ephemeralLeftByTheEndOfItsSessionIsDetectedInTheSequence() {
-        assertFound("N5", sequence(log(OPENED, wrote(1, created(NodeKind.EPHEMERAL)), EXPIRED)));
+        assertFound("EphemeralOwnership", sequence(log(OPENED, wrote(1, created(NodeKind.EPHEMERAL)), EXPIRED)));
     }
 
     private static ProcessEnsemble.Status status(long applied, long digest) {
@@ -403,6 +403,6 @@ class FalseResultsTest {
         sequence.compare(status(3, 8));
         assertThat(sequence.violations()).as("unknown records are not checked").isEmpty();
         sequence.compare(status(2, sequence.oracle().digestAt(1)));
-        assertFound("N14", sequence);
+        assertFound("StateDigest", sequence);
     }
 }

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * N8, N9: checks that a lock or leadership has one holder at a time, and that each holder has a greater token than the
- * previous one.
+ * Checks that a lock or leadership has one holder at a time, and that each holder has a greater token than the previous
+ * one.
  */
 final class HeldChecks {
 
@@ -49,7 +49,7 @@ final class HeldChecks {
                 .sorted(Comparator.comparingLong(GuardedWrite::revision))
                 .toList()) {
             if (last != null && next.held().token() <= last.held().token()) {
-                violations.add("N8: " + next + " is committed after " + last);
+                violations.add("ExclusiveLock: " + next + " is committed after " + last);
             }
             last = next;
         }
@@ -69,8 +69,8 @@ final class HeldChecks {
             if (words[0].equals("!") && words[1].equals("acquired")) {
                 long term = Long.parseLong(words[2]);
                 if (leads || term <= greatest) {
-                    violations.add("N9: " + process + " is notified of term " + term + " after term " + greatest
-                            + (leads ? ", but not of its loss" : ""));
+                    violations.add("ExclusiveLeadership: " + process + " is notified of term " + term + " after term "
+                            + greatest + (leads ? ", but not of its loss" : ""));
                 }
                 leads = true;
                 greatest = Math.max(greatest, term);
@@ -78,14 +78,15 @@ final class HeldChecks {
             } else if (words[0].equals("!") && words[1].equals("lost")) {
                 long term = Long.parseLong(words[2]);
                 if (!leads || term != greatest) {
-                    violations.add(
-                            "N9: " + process + " is notified of the loss of term " + term + " after term " + greatest);
+                    violations.add("ExclusiveLeadership: " + process + " is notified of the loss of term " + term
+                            + " after term " + greatest);
                 }
                 leads = false;
             } else if (words[0].equals("!") && words[1].equals("led")) {
                 long term = Long.parseLong(words[2]);
                 if (!begun.contains(term)) {
-                    violations.add("N9: " + process + " holds term " + term + ", which it was not notified of");
+                    violations.add("ExclusiveLeadership: " + process + " holds term " + term
+                            + ", which it was not notified of");
                 }
                 held.put(term, new Held(process, term, Long.parseLong(words[3]), Long.parseLong(words[4])));
             }

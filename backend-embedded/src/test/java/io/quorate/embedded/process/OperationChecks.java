@@ -23,7 +23,7 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** N1 to N4: checks the answers to reads and writes against the committed transactions. */
+/** Checks the answers to reads and writes against the committed transactions. */
 final class OperationChecks {
 
     private static final long STEP_LIMIT = 20_000_000;
@@ -91,7 +91,7 @@ final class OperationChecks {
                 + operation.input() + " and received " + operation.output() + ", but " + what);
     }
 
-    // ---- N1, N2
+    // ---- acknowledged writes are committed, and failed writes are not
 
     private void checkWrite(ClientOperation operation) {
         String value = valueOf(operation.input());
@@ -101,7 +101,7 @@ final class OperationChecks {
             // Refused or failed: it certainly had no effect. The committed sequence checks that nothing happens twice.
             long at = oracle.writtenAt(Bytes.utf8(value));
             if (at != 0) {
-                violated("N2", operation, "it is committed at " + at);
+                violated("NoExtraWrites", operation, "it is committed at " + at);
             }
         }
     }
@@ -109,21 +109,24 @@ final class OperationChecks {
     private void checkAcknowledged(ClientOperation write, @Nullable String value) {
         long revision = write.revision();
         if (revision > oracle.lastIndex()) {
-            violated("N1", write, "the last committed record is " + oracle.lastIndex());
+            violated("AcknowledgedIsCommitted", write, "the last committed record is " + oracle.lastIndex());
             return;
         }
         if (!(oracle.at(revision) instanceof Txn.Write txn) || txn.session() != write.session()) {
-            violated("N1", write, "the committed record there is " + oracle.at(revision));
+            violated("AcknowledgedIsCommitted", write, "the committed record there is " + oracle.at(revision));
         }
         Entry entry = oracle.entryAt(keyOf(write.input()), revision);
         boolean written = value == null
                 ? entry == null
                 : entry != null && entry.modRevision() == revision && Objects.equals(entry.value(), Bytes.utf8(value));
         if (!written) {
-            violated("N1", write, "there is " + entry);
+            violated("AcknowledgedIsCommitted", write, "there is " + entry);
         }
         if (revision <= acknowledgedBefore(write.called())) {
-            violated("N3", write, "an earlier acknowledged write is at " + acknowledgedBefore(write.called()));
+            violated(
+                    "Linearizability",
+                    write,
+                    "an earlier acknowledged write is at " + acknowledgedBefore(write.called()));
         }
     }
 
@@ -138,7 +141,7 @@ final class OperationChecks {
         return next == null ? oracle.lastIndex() : next.getValue() - 1;
     }
 
-    // ---- N3
+    // ---- linearizability
 
     private void checkLinearizable() {
         List<Operation<VersionedStore.Input, VersionedStore.Output>> history = new ArrayList<>();
@@ -153,7 +156,7 @@ final class OperationChecks {
                 .check(OperationHistory.of(history));
         for (PartitionReport<VersionedStore.Input, VersionedStore.Output> partition : report.partitions()) {
             if (partition.verdict() != Verdict.LINEARIZABLE) {
-                violations.add("N3: a key is " + partition.verdict() + ":\n" + partition);
+                violations.add("Linearizability: a key is " + partition.verdict() + ":\n" + partition);
             }
         }
     }
@@ -169,7 +172,7 @@ final class OperationChecks {
                 : Operation.unknown(operation.member(), operation.called(), operation.input());
     }
 
-    // ---- N3, N4: a session sees committed states only, and never goes back
+    // ---- a session sees committed states only, and never goes back
 
     private record Shown(long returned, long index) {}
 
@@ -207,7 +210,10 @@ final class OperationChecks {
         long high = committedBefore(read.returned());
         long index = oracle.firstShowing(keyOf(read.input()), low, high, entry -> isAnswer(read.output(), entry));
         if (index == 0) {
-            violated(read.latest() ? "N3" : "N4", read, "this matches no state from index " + low + " to " + high);
+            violated(
+                    read.latest() ? "Linearizability" : "SessionConsistency",
+                    read,
+                    "this matches no state from index " + low + " to " + high);
         }
         return index;
     }

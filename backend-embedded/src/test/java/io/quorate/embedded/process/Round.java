@@ -221,7 +221,7 @@ final class Round {
         }
     }
 
-    /** N6: waits until the sessions of dead processes have ended. */
+    /** Waits until the sessions of dead processes have ended. */
     private void awaitEndOfDeadSessions() throws IOException, InterruptedException {
         long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLE_SECONDS);
         ExpiryChecks checks = new ExpiryChecks(committed.oracle());
@@ -255,7 +255,7 @@ final class Round {
         try {
             oracle.checkOwners();
         } catch (PropertyViolated violation) {
-            violations.add("N5: " + violation.getMessage());
+            violations.add("EphemeralOwnership: " + violation.getMessage());
         }
         List<ClientOperation> operations = workload.operations();
         addAll(new OperationChecks(operations, oracle).violations());
@@ -298,11 +298,12 @@ final class Round {
         HeldChecks checks = new HeldChecks();
         List<GuardedWrite> guarded = workload.guarded();
         checks.checkGuarded(guarded);
-        checks.checkAlone("N8", guarded.stream().map(GuardedWrite::held).toList());
+        checks.checkAlone(
+                "ExclusiveLock", guarded.stream().map(GuardedWrite::held).toList());
         List<Held> terms = new ArrayList<>();
         ensemble.lives()
                 .forEach(incarnation -> terms.addAll(checks.checkTerms(incarnation.name(), incarnation.lines())));
-        checks.checkAlone("N9", terms);
+        checks.checkAlone("ExclusiveLeadership", terms);
         addAll(checks.violations());
         events.put("guarded writes under the lock", (long) guarded.size());
         events.put("terms of leaders", (long) terms.size());

@@ -13,8 +13,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 
 /**
- * N7: checks that the watches of a process report all committed changes in order, and before the replies that reveal
- * them.
+ * Checks that the watches of a process report all committed changes in order, and before the replies that reveal them.
  */
 final class WatchChecks implements WatchedHistory {
 
@@ -102,6 +101,6 @@ final class WatchChecks implements WatchedHistory {
 
     @Override
     public void violated(PropertyViolated violation) {
-        violations.add("N7: " + violation.getMessage());
+        violations.add("WatchConsistency: " + violation.getMessage());
     }
 }

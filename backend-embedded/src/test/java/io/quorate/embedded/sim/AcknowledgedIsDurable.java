@@ -2,7 +2,7 @@ package io.quorate.embedded.sim;
 
 import io.quorate.embedded.internal.zab.Message;
 
-/** R2: a member acknowledges only records on its disk. */
+/** A member acknowledges only records on its disk. */
 final class AcknowledgedIsDurable extends Property {
 
     @Override

@@ -3,7 +3,7 @@ package io.quorate.embedded.sim;
 import io.quorate.embedded.internal.zab.Message;
 import io.quorate.embedded.internal.zab.RoleName;
 
-/** I15: a member that lost its disk counts in no quorum until it is admitted again. */
+/** A member that lost its disk counts in no quorum until it is admitted again. */
 final class AmnesiacSilence extends Property {
 
     @Override

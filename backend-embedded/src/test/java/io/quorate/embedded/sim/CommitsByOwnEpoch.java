@@ -2,7 +2,7 @@ package io.quorate.embedded.sim;
 
 import io.quorate.embedded.internal.zab.LogRecord;
 
-/** B1: a leader commits by counting copies of a record of its own epoch. Older records are committed with it. */
+/** A leader commits by counting copies of a record of its own epoch. Older records are committed with it. */
 final class CommitsByOwnEpoch extends Property {
 
     @Override

@@ -5,9 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/**
- * I12: a committed record is on the disks of a quorum, according to the list of members with which its leader counted.
- */
+/** A committed record is on the disks of a quorum, according to the list of members with which its leader counted. */
 final class CommittedByQuorum extends Property {
 
     /** A record that is on no quorum of a list that the leader has written. */

@@ -2,7 +2,7 @@ package io.quorate.embedded.sim;
 
 import java.util.Set;
 
-/** I7: every quorum has a member with the committed history on its disk. */
+/** Every quorum has a member with the committed history on its disk. */
 final class Durability extends Property {
 
     private final CommittedHistory committed;

@@ -4,7 +4,7 @@ import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.Message;
 import io.quorate.embedded.internal.zab.RoleName;
 
-/** I8: a member reports only epochs and records on its disk, and never returns to an older epoch. */
+/** A member reports only epochs and records on its disk, and never returns to an older epoch. */
 final class EpochsOnDisk extends Property {
 
     private final long[] accepted;

@@ -3,7 +3,7 @@ package io.quorate.embedded.sim;
 import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.LogRecord;
 
-/** I9: a log has no gap. */
+/** A log has no gap. */
 final class GaplessHistory extends LogProperty {
 
     GaplessHistory(int members) {

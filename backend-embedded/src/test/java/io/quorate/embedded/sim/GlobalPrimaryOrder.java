@@ -3,7 +3,7 @@ package io.quorate.embedded.sim;
 import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.LogRecord;
 
-/** I5: the epochs in a log do not decrease. */
+/** The epochs in a log do not decrease. */
 final class GlobalPrimaryOrder extends LogProperty {
 
     GlobalPrimaryOrder(int members) {

@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** I3: a leader proposed every logged record. */
+/** A leader proposed every logged record. */
 final class Integrity extends Property {
 
     private final Set<Long> proposed = new HashSet<>();

@@ -3,7 +3,7 @@ package io.quorate.embedded.sim;
 import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.LogRecord;
 
-/** I4: a log with a record has all earlier proposals of the same leader, in order. */
+/** A log with a record has all earlier proposals of the same leader, in order. */
 final class LocalPrimaryOrder extends LogProperty {
 
     LocalPrimaryOrder(int members) {

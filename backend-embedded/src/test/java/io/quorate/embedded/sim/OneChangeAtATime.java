@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * I16: a leader logs a list of members only after a commit of its own epoch, when the previous list is committed, and
- * with at most one other voter. It is a voter itself.
+ * A leader logs a list of members only after a commit of its own epoch, when the previous list is committed, and with
+ * at most one other voter. It is a voter itself.
  */
 final class OneChangeAtATime extends Property {
 

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** I1: one run of one member proposes all records of an epoch. */
+/** One run of one member proposes all records of an epoch. */
 final class OneLeaderPerEpoch extends Property {
 
     private final Map<Long, Long> leaders = new HashMap<>();

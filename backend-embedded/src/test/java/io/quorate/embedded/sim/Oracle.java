@@ -115,7 +115,7 @@ public final class Oracle {
         }
     }
 
-    /** N5: an ephemeral node exists as long as its session, and the end of a session deletes all its nodes. */
+    /** An ephemeral node exists as long as its session, and the end of a session deletes all its nodes. */
     private void noteOwners(long index, Txn txn) {
         long session = txn instanceof Txn.Write write
                 ? write.session()
@@ -154,7 +154,7 @@ public final class Oracle {
         return new PropertyViolated("EphemeralOwners", detail);
     }
 
-    /** N5, checked in the state: every node with an owner belongs to an open session that owns it. */
+    /** Checks in the state that every node with an owner belongs to an open session that owns it. */
     public void checkOwners() {
         int[] found = new int[1];
         state.visit(Key.ROOT, entry -> {

@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-/** I6: the log of an established leader has all records that were committed in earlier epochs. */
+/** The log of an established leader has all records that were committed in earlier epochs. */
 final class PrimaryIntegrity extends Property {
 
     private final CommittedHistory committed;

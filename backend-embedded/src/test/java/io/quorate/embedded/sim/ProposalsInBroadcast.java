@@ -5,7 +5,7 @@ import io.quorate.embedded.internal.zab.Phase;
 import io.quorate.embedded.internal.zab.RecordType;
 import java.util.List;
 
-/** B3: a leader proposes transactions only once its epoch is established. */
+/** A leader proposes transactions only once its epoch is established. */
 final class ProposalsInBroadcast extends Property {
 
     @Override

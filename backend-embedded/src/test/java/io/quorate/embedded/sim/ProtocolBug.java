@@ -10,12 +10,12 @@ import java.util.List;
 enum ProtocolBug {
     /** Two quorums may have no common member. */
     QUORUM_TOO_SMALL("Quorum.java", "size = members / 2 + 1;", "size = members / 2;"),
-    /** B7: a member processes messages from an old connection. */
+    /** A member processes messages from an old connection. */
     CONNECTION_UNCHECKED(
             Source.PEER, "if (e.connection() == connections[member]) {", "if (connections[member] != 0) {"),
-    /** B6: completions for an earlier role affect the current one. */
+    /** Completions for an earlier role affect the current one. */
     ROLE_NUMBER_UNCHECKED(Source.PEER, "if (e.roleNumber() == roleNumber) {", "if (true) {"),
-    /** D5: a member that lost its disk counts as if it had acknowledged nothing. */
+    /** A member that lost its disk counts as if it had acknowledged nothing. */
     AMNESIAC_COUNTS(
             Source.LOOKING,
             "boolean voter = known.promise().voter();",
@@ -37,14 +37,14 @@ enum ProtocolBug {
             Source.CHANGES,
             "} else if (info.voter() && roster.isReplaced(id, info.disk())) {",
             "} else if (false) {"),
-    /** E2: members vote for a candidate that cannot hear them. */
+    /** Members vote for a candidate that cannot hear them. */
     ONE_WAY_CONTACT_SUFFICES(
             Source.LOOKING, "return peer.hasHeardOf(member) && hearsThisMember;", "return peer.hasHeardOf(member);"),
-    /** E2: a member is a candidate although no quorum can follow it. */
+    /** A member is a candidate although no quorum can follow it. */
     STANDS_WITHOUT_QUORUM(Source.LOOKING, "voter && isInContactWithQuorum(own)", "voter"),
-    /** D2: a new leader reuses the last epoch. */
+    /** A new leader reuses the last epoch. */
     EPOCH_REUSED(Source.LEADING, "chosenEpoch = largest + 1;", "chosenEpoch = Math.max(1, largest);"),
-    /** D3: a member accepts an older epoch than the promised one. */
+    /** A member accepts an older epoch than the promised one. */
     OLDER_EPOCH_ACCEPTED(
             Source.LEADING,
             "if (chosenEpoch < learner.info.acceptedEpoch()) {",
@@ -55,19 +55,19 @@ enum ProtocolBug {
             Source.FOLLOWING,
             "acknowledgeEpoch(promise.wasMadeTo(leader(), m.incarnation()));",
             "acknowledgeEpoch(true);"),
-    /** D3: a member counts for two leaders in one epoch. */
+    /** A member counts for two leaders in one epoch. */
     EPOCH_PROMISED_TWICE(
             Source.FOLLOWING,
             "acknowledgeEpoch(promise.wasMadeTo(leader(), m.incarnation()));",
             "acknowledgeEpoch(true);"),
-    /** D4: a leader continues although a follower in its quorum is more recent. */
+    /** A leader continues although a follower in its quorum is more recent. */
     NO_ABDICATION(Source.LEADING, "learner.history.end().isAfter(electedWith)", "false"),
-    /** D4: a leader compares only the index of a follower, not the epoch. */
+    /** A leader compares only the index of a follower, not the epoch. */
     ABDICATION_BY_INDEX(
             Source.LEADING,
             "learner.history.end().isAfter(electedWith)",
             "learner.history.end().index() > electedWith.index()"),
-    /** S1: only the index determines the common part of two logs (ZOOKEEPER-1156, 2846). */
+    /** Only the index determines the common part of two logs (ZOOKEEPER-1156, 2846). */
     COMMON_POINT_BY_INDEX(
             Source.LOG,
             "SyncPlan plan = SyncPlan.between(outline.endingAt(end), snapshot, learner.history);",
@@ -82,7 +82,7 @@ enum ProtocolBug {
             Source.FOLLOWING,
             "m.lastIndex() != end.index() || m.hash() != end.hash()",
             "m.lastIndex() != end.index()"),
-    /** S1: a follower removes its records back to the start of the last common epoch, which is too much. */
+    /** A follower removes its records back to the start of the last common epoch, which is too much. */
     CUT_TOO_FAR(
             Source.LOG,
             "SyncPlan plan = SyncPlan.between(outline.endingAt(end), snapshot, learner.history);",
@@ -96,7 +96,7 @@ enum ProtocolBug {
             Source.FOLLOWING,
             "m.point().index() >= peer.applied()",
             "true"),
-    /** S4: a follower accepts a gap in its log. */
+    /** A follower accepts a gap in its log. */
     GAP_ACCEPTED(
             Source.FOLLOWING,
             "record.index() == end.index() + 1 && record.prevHash() == end.hash() && record.epoch() >= end.epoch() &&",
@@ -104,26 +104,26 @@ enum ProtocolBug {
             Source.LEADING,
             "learners.send(Learner.Stage.SYNCHRONIZING, proposal);",
             "learners.send(Learner.Stage.ACTIVE, proposal);"),
-    /** S4: a learner receives no proposals between the end of the stream and its acknowledgement. */
+    /** A learner receives no proposals between the end of the stream and its acknowledgement. */
     NOT_FORWARDED_WHILE_SYNCHRONIZING(
             Source.LEADING,
             "learners.send(Learner.Stage.SYNCHRONIZING, proposal);",
             "learners.send(Learner.Stage.ACTIVE, proposal);"),
-    /** S4: UPTODATE has the index that the follower acknowledged, instead of the commit index. */
+    /** UPTODATE has the index that the follower acknowledged, instead of the commit index. */
     COMMIT_OF_JOINER_FROM_ITS_ACK(
             Source.LEADING,
             "new Message.UpToDate(chosenEpoch, peer.commitIndex())",
             "new Message.UpToDate(chosenEpoch, learner.acknowledged)"),
-    /** S3: a follower acknowledges before the whole synchronization stream is durable. */
+    /** A follower acknowledges before the whole synchronization stream is durable. */
     ACK_BEFORE_SYNC_END(Source.FOLLOWING, "syncEnd >= 0 && durable.index() >= syncEnd", "syncEnd >= 0"),
-    /** B1: copies of a record of an older epoch commit it. */
+    /** Copies of a record of an older epoch commit it. */
     OLDER_EPOCH_COUNTED(Source.LEADING, "&& agreed >= newLeaderIndex", ""),
-    /** B3: a leader accepts transactions before its epoch is established. */
+    /** A leader accepts transactions before its epoch is established. */
     PROPOSALS_BEFORE_ESTABLISHED(
             Source.LEADING,
             "return phase == Phase.BROADCAST && handingOverSince",
             "return phase != Phase.DISCOVERY && handingOverSince"),
-    /** B4: a member applies a record before it is committed. */
+    /** A member applies a record before it is committed. */
     APPLIED_BEFORE_COMMITTED(Source.PEER, "long through = Math.min(commitIndex, written);", "long through = written;"),
     /** A follower commits what the leader has acknowledged, before its own copy is durable. */
     FOLLOWER_COMMITS_WITHOUT_ITS_COPY(
@@ -141,26 +141,26 @@ enum ProtocolBug {
     /** A read misses a write that a follower has committed before the leader. */
     READ_MISSES_COMMIT_OF_FOLLOWER(
             Source.LEADING, "rounds.request(ticket, readIndex());", "rounds.request(ticket, peer.commitIndex());"),
-    /** M1: a leader logs a list of members before the last one is committed. */
+    /** A leader logs a list of members before the last one is committed. */
     SECOND_CHANGE_BEFORE_THE_FIRST_IS_COMMITTED(
             Source.CHANGES, "return lastChange <= peer.commitIndex();", "return true;"),
-    /** M2: a leader counts the former members until the next election. */
+    /** A leader counts the former members until the next election. */
     FORMER_LIST_COUNTS(Source.LOG, "peer.count(roster);", ""),
-    /** M2: a member votes according to the list that it knew before its log was truncated. */
+    /** A member votes according to the list that it knew before its log was truncated. */
     TRUNCATED_LIST_COUNTS(Source.LOOKING, "peer.count(state.roster());", ""),
-    /** M3: a member counts while it is joining, or after it was removed. */
+    /** A member counts while it is joining, or after it was removed. */
     ANY_FOLLOWER_COUNTS(
             Source.LEARNERS,
             "learner.isActive() && learner.voter && quorum.includes(learner.member);",
             "learner.isActive() && learner.voter;"),
-    /** M4: a removed member gets the record of its removal, and becomes more recent than those that could lead. */
+    /** A removed member gets the record of its removal, and becomes more recent than those that could lead. */
     REMOVED_MEMBER_STAYS(
             Source.CHANGES, "if (!next.members().containsKey(ZabPeer.idOf(learner.member))) {", "if (false) {"),
-    /** U1: a leader raises the format while a member is away, which may return with an earlier release. */
+    /** A leader raises the format while a member is away, which may return with an earlier release. */
     FORMAT_OF_THE_PRESENT(Source.CHANGES, "} else if (id != peer.config.self()) { return; }", "}"),
-    /** U2: a member of an earlier release gets records that it does not know. */
+    /** A member of an earlier release gets records that it does not know. */
     EARLIER_RELEASE_FOLLOWS(Source.CHANGES, "} else if (info.format() < roster.format()) {", "} else if (false) {"),
-    /** E3: a leader continues without a quorum. */
+    /** A leader continues without a quorum. */
     SEAT_KEPT_WITHOUT_QUORUM(Source.LEADING, "if (now - quorumAt > peer.config.electionTicks()) {", "if (false) {");
 
     private static final class Source {

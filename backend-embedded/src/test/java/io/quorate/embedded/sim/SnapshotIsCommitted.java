@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-/** I10: a snapshot contains only committed records. */
+/** A snapshot contains only committed records. */
 final class SnapshotIsCommitted extends Property {
 
     private final CommittedHistory committed;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-/** I2 (total order, agreement): all members apply the committed records once and in order. */
+/** Total order and agreement: all members apply the committed records once and in order. */
 final class TotalOrder extends Property {
 
     private final CommittedHistory committed;

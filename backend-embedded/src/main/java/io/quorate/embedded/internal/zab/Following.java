@@ -157,7 +157,7 @@ final class Following extends Role {
         if (completion instanceof StorageCompletion.Appended c) {
             durable = c.durable();
             if (durable.index() > end.index()) {
-                throw new InvariantViolation("I9: more is durable than was logged");
+                throw new InvariantViolation("GaplessHistory: more is durable than was logged");
             }
             acknowledge();
         } else if (completion instanceof StorageCompletion.PromisePersisted c) {
@@ -278,7 +278,8 @@ final class Following extends Role {
     /** Accepts the epoch. A member counts for one leader in each epoch, and for none while it lacks its data. */
     private void acknowledgeEpoch(boolean promised) {
         InvariantViolation.require(
-                state.history().end().epoch() <= epoch, "I8: the epoch of the log is later than the accepted one");
+                state.history().end().epoch() <= epoch,
+                "EpochsOnDisk: the epoch of the log is later than the accepted one");
         peer.send(leader, new Message.AckEpoch(epoch, promised && promise.voter(), state.history()));
     }
 

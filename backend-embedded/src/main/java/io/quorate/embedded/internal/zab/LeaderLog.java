@@ -75,7 +75,8 @@ final class LeaderLog {
 
     /** Begins an epoch with its NEWLEADER record, and returns the index of that record. */
     long beginEpoch(long newEpoch, byte[] leader) {
-        InvariantViolation.require(newEpoch > epoch(), "I5: the new epoch is not later than the epoch of the log");
+        InvariantViolation.require(
+                newEpoch > epoch(), "GlobalPrimaryOrder: the new epoch is not later than the epoch of the log");
         append(newEpoch, RecordType.NEWLEADER, leader, null);
         outline = outline.startingEpoch(end);
         return end.index();
@@ -114,7 +115,7 @@ final class LeaderLog {
     void written(StorageCompletion.DurableIndex through) {
         durable = through;
         if (durable.index() > end.index()) {
-            throw new InvariantViolation("I9: more is durable than was logged");
+            throw new InvariantViolation("GaplessHistory: more is durable than was logged");
         }
         while (!undurable.isEmpty() && undurable.element().index() <= durable.index()) {
             undurable.remove();

@@ -346,7 +346,8 @@ final class Leading extends Role {
     private void beginSynchronization() {
         enterPhase(Phase.SYNCHRONIZATION);
         InvariantViolation.require(
-                log.lastIndex() >= peer.commitIndex(), "I6: the history of the new leader lacks committed records");
+                log.lastIndex() >= peer.commitIndex(),
+                "PrimaryIntegrity: the history of the new leader lacks committed records");
         byte[] identity = ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
                 .putInt(peer.config.self())
                 .putLong(peer.config.incarnation())

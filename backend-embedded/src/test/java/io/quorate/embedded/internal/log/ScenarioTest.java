@@ -46,7 +46,7 @@ class ScenarioTest {
         assertAfterAnyPowerCut(disk, 40, 40);
     }
 
-    /** Scenario 3: a truncation below a snapshot would leave a new snapshot with an old log. */
+    /** A truncation below a snapshot would leave a new snapshot with an old log. */
     @Test
     void truncationBelowASnapshotIsRefused() throws IOException {
         SimulatedDisk disk = new SimulatedDisk();
@@ -58,7 +58,7 @@ class ScenarioTest {
         assertThat(storage.log().durable().index()).isEqualTo(5);
     }
 
-    /** Scenarios 4 and 5: a power failure interrupts the installation of a received snapshot. */
+    /** A power failure interrupts the installation of a received snapshot. */
     @Test
     void aReceivedSnapshotReplacesTheLogAtomically() throws IOException {
         for (long effect = 1; effect < 40; effect++) {
@@ -84,7 +84,7 @@ class ScenarioTest {
         }
     }
 
-    /** Scenario 11: the log may contain an epoch that the meta value does not have yet. */
+    /** The log may contain an epoch that the meta value does not have yet. */
     @Test
     void aLogNewerThanTheAcceptedEpochIsRepairedAutomatically() {
         SimulatedDisk disk = new SimulatedDisk();
@@ -98,7 +98,7 @@ class ScenarioTest {
         assertThat(after.promise()).isEqualTo(new EpochPromise(2, 0, 0, true));
     }
 
-    /** Scenario 16: a failed fsync stops the storage for good. */
+    /** A failed fsync stops the storage for good. */
     @Test
     void aFailedFsyncIsNeverRetried() {
         SimulatedDisk disk = new SimulatedDisk();
@@ -131,7 +131,7 @@ class ScenarioTest {
         assertAfterAnyPowerCut(sameCache, 5, 5);
     }
 
-    /** Scenario 20: the storage never serves a stale or changed part of the log. */
+    /** The storage never serves a stale or changed part of the log. */
     @Test
     void aDamagedRecordIsNeverServed() {
         SimulatedDisk disk = new SimulatedDisk();
@@ -154,7 +154,7 @@ class ScenarioTest {
         assertThat(Given.open(disk.afterProcessDeath()).report().outcome()).isEqualTo(Outcome.QUARANTINED);
     }
 
-    /** Scenario 27: the log refuses a record that it could not read again. */
+    /** The log refuses a record that it could not read again. */
     @Test
     void aRecordLongerThanTheReadLimitIsRefused() {
         SimulatedDisk disk = new SimulatedDisk();
@@ -167,7 +167,7 @@ class ScenarioTest {
         assertThat(Given.all(Given.open(disk).log())).hasSize(2);
     }
 
-    /** Scenario 28: a crash at any time while a segment is created. */
+    /** A crash at any time while a segment is created. */
     @Test
     void aCrashWhileASegmentIsCreatedIsHarmless() {
         for (long effect = 1; effect < 12; effect++) {
@@ -184,7 +184,7 @@ class ScenarioTest {
         }
     }
 
-    /** Scenario 29: removed records do not return. */
+    /** Removed records do not return. */
     @Test
     void truncatedRecordsNeverReturn() {
         SimulatedDisk disk = new SimulatedDisk();
@@ -216,7 +216,7 @@ class ScenarioTest {
         }
     }
 
-    /** Scenario 30: a page of zeros in an older segment is not the end of the log. */
+    /** A page of zeros in an older segment is not the end of the log. */
     @Test
     void aZeroPageInsideTheLogIsDamage() {
         SimulatedDisk disk = new SimulatedDisk();
@@ -236,7 +236,7 @@ class ScenarioTest {
         assertThat(Given.open(disk.afterProcessDeath()).report().outcome()).isEqualTo(Outcome.QUARANTINED);
     }
 
-    /** Scenario 31: files keep their names. */
+    /** Files keep their names. */
     @Test
     void segmentsAndSnapshotsKeepTheirNames() throws IOException {
         SimulatedDisk disk = new SimulatedDisk();
@@ -250,7 +250,7 @@ class ScenarioTest {
         }
     }
 
-    /** Scenario 32: a crash interrupts a truncation across segments. */
+    /** A crash interrupts a truncation across segments. */
     @Test
     void aTruncationAcrossSegmentsIsCompletedAutomatically() {
         for (long effect = 1; effect < 25; effect++) {
@@ -271,7 +271,7 @@ class ScenarioTest {
         }
     }
 
-    /** Scenario 33: after a crash, the promised epoch is the old or the new one. */
+    /** After a crash, the promised epoch is the old or the new one. */
     @Test
     void thePromisedEpochIsNeverLost() {
         for (long effect = 1; effect < 8; effect++) {

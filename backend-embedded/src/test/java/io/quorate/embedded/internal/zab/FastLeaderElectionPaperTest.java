@@ -91,7 +91,7 @@ class FastLeaderElectionPaperTest {
         assertThat(bench.peer.leader()).isEqualTo(3);
     }
 
-    /** E2: a vote requires two-way contact. */
+    /** A vote requires two-way contact. */
     @Test
     void candidateWithoutTwoWayContactGetsNoVote() {
         Bench bench = new Bench(1, Bench.BLANK).connect(2).connect(3);
@@ -120,7 +120,7 @@ class FastLeaderElectionPaperTest {
         assertThat(bench.effects.sent(Message.Notification.class)).anyMatch(Message.Notification::candidate);
     }
 
-    /** R1: a vote refers to the log on the disk, so the peer sends none before the storage has settled. */
+    /** A vote refers to the log on the disk, so the peer sends none before the storage has settled. */
     @Test
     void noVoteIsSentBeforeTheStorageHasSettled() {
         RecordingEffects effects = new RecordingEffects();

@@ -107,7 +107,7 @@ class ZabPaperTest {
         assertThat(bench.effects.sent(Message.NewLeader.class)).hasSize(1);
     }
 
-    /** D5: the ACKEPOCH of a member that does not count is not part of a quorum. */
+    /** The ACKEPOCH of a member that does not count is not part of a quorum. */
     @Test
     void uncountedAcknowledgementDoesNotCompleteAQuorum() {
         Bench bench = Bench.leader(Bench.BLANK)
@@ -225,7 +225,7 @@ class ZabPaperTest {
         assertThat(bench.effects.lines).contains("apply 2..2").noneMatch(line -> line.startsWith("send 3 Ack"));
     }
 
-    /** S2: a follower never removes records that it knows to be committed. */
+    /** A follower never removes records that it knows to be committed. */
     @Test
     void followerHaltsWhenAskedToRemoveCommittedRecords() {
         DurableState disk = Bench.disk(1, 3, 9, 1, 5);
@@ -238,7 +238,7 @@ class ZabPaperTest {
         assertThat(bench.effects.has("truncate")).isFalse();
     }
 
-    /** S5: the records and the acknowledgement after a snapshot wait until it is installed. */
+    /** The records and the acknowledgement after a snapshot wait until it is installed. */
     @Test
     void streamAfterASnapshotWaitsForItsInstallation() {
         LogPoint snapshot = new LogPoint(1, 4, 44);
@@ -256,7 +256,7 @@ class ZabPaperTest {
         assertThat(bench.durableThrough(5).effects.sent(Message.Ack.class)).containsExactly(new Message.Ack(2, 5));
     }
 
-    /** S4, S5: a follower refuses a gap, a record with a wrong hash, and a stream with another end. */
+    /** A follower refuses a gap, a record with a wrong hash, and a stream with another end. */
     @Test
     void followerRefusesRecordsThatDoNotContinueItsLog() {
         LogRecord first = Bench.record(1, 1, 0, RecordType.NEWLEADER);
@@ -276,7 +276,7 @@ class ZabPaperTest {
         assertThat(bench.effects.has("close 3 protocol error")).isTrue();
     }
 
-    /** S4: a follower logs a repeated record once. */
+    /** A follower logs a repeated record once. */
     @Test
     void repeatedProposalIsIgnored() {
         Bench bench =
@@ -285,7 +285,7 @@ class ZabPaperTest {
         assertThat(bench.peer.role()).isEqualTo(RoleName.FOLLOWING);
     }
 
-    /** B6: the completion of an operation that an earlier role requested has no effect. */
+    /** The completion of an operation that an earlier role requested has no effect. */
     @Test
     void completionOfAnEarlierRoleIsDropped() {
         Bench bench = Bench.establishedFollower();
@@ -297,7 +297,7 @@ class ZabPaperTest {
         assertThat(bench.effects.lines).isEmpty();
     }
 
-    /** B7: messages from an old connection have no effect. */
+    /** Messages from an old connection have no effect. */
     @Test
     void messageOfAnOldConnectionIsDropped() {
         Bench bench =
@@ -307,7 +307,7 @@ class ZabPaperTest {
         assertThat(bench.peer.role()).isEqualTo(RoleName.LEADING);
     }
 
-    /** E3: a leader without contact to a quorum steps down. The outcome of its proposals is unknown. */
+    /** A leader without contact to a quorum steps down. The outcome of its proposals is unknown. */
     @Test
     void leaderWithoutAQuorumStepsDown() {
         Bench bench = Bench.establishedLeader().ticks(14);
@@ -363,7 +363,7 @@ class ZabPaperTest {
         assertThat(bench.effects.sent(Message.Pong.class)).endsWith(new Message.Pong(1, 7));
     }
 
-    /** B5: a member whose storage fails stops for good. */
+    /** A member whose storage fails stops for good. */
     @Test
     void memberWithFailedStorageHalts() {
         Bench bench = Bench.establishedLeader().step(new Event.StorageFailed("EIO"));

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Clients that enter a barrier for two, work and leave. Sometimes they give up, or an operator removes parties.
  *
- * <p>N17: each round has the number of parties that they asked for, whose tickets existed at its beginning, and no
- * ticket is in two rounds. Rounds never overlap. A client enters only in a round. If the barrier reports that it has
+ * <p>Checks that each round has the number of parties that they asked for, whose tickets existed at its beginning, and
+ * no ticket is in two rounds. Rounds never overlap. A client enters only in a round. If the barrier reports that it has
  * not entered, it is in none. A round is complete only if both have finished their work, and neither learned that it is
  * broken. After the faults, all clients enter and leave.
  */

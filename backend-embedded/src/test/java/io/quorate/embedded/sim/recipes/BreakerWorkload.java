@@ -16,9 +16,9 @@ import java.util.Set;
  * Instances of an application that call a service through breakers of one name. Sometimes the service is down, or one
  * instance cannot reach it.
  *
- * <p>N11: an instance whose own calls succeed stays closed. Once the faults have ended, each breaker closes within
- * {@value #MAX_CALLS_UNTIL_CLOSED} calls, even if the turn of a killed instance is still there. In the end, no instance
- * owns a report or a turn.
+ * <p>Checks that an instance whose own calls succeed stays closed. Once the faults have ended, each breaker closes
+ * within {@value #MAX_CALLS_UNTIL_CLOSED} calls, even if the turn of a killed instance is still there. In the end, no
+ * instance owns a report or a turn.
  */
 final class BreakerWorkload implements Workload {
 

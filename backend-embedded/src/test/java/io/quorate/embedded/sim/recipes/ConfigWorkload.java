@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * Publishers that race with plain and forced updates, rollbacks, canaries and rollouts. Their links stall, and their
  * callers cancel. Each client also has a watcher. {@link ConfigTruth} checks the publishers.
  *
- * <p>N10: a watcher sees each revision exactly as committed, and a canary only if that names one of its sessions. Its
- * revisions increase, unless it leaves a canary. Finally all calls end, no rollout is left, and all watchers run the
- * published revision, even those whose codec failed when it was published.
+ * <p>Checks that a watcher sees each revision exactly as committed, and a canary only if that names one of its
+ * sessions. Its revisions increase, unless it leaves a canary. Finally all calls end, no rollout is left, and all
+ * watchers run the published revision, even those whose codec failed when it was published.
  */
 final class ConfigWorkload implements Workload {
 

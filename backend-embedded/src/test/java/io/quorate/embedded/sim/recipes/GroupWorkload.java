@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 /**
  * Clients that join a group, change their data and leave. Each has a watcher, and an operator may remove members.
  *
- * <p>N15: each snapshot of a watcher has exactly the members at its revision, and revisions increase. After the faults,
- * the group has one entry with the latest data for each open membership, and all watchers and listeners see it.
+ * <p>Checks that each snapshot of a watcher has exactly the members at its revision, and revisions increase. After the
+ * faults, the group has one entry with the latest data for each open membership, and all watchers and listeners see it.
  */
 final class GroupWorkload implements Workload {
 

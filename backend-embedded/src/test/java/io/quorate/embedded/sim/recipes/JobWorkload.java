@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Each release may have another schedule and other options. Tasks fail or hang. In some runs, one instance has an
  * hourly schedule that never becomes due. It keeps its term until it runs the due time of a waiting instance.
  *
- * <p>N11: at any real time, at most one task works under a proven term. No due time runs twice, unless lost runs are
- * repeated, and then with a larger token. The claimed due times in the entry increase. No due time runs that lies
- * before the deployment of its schedule. An instance takes back a claim whose task it never began. After the faults,
- * the job runs again, and each due time of the running instances has a run or a recorded reason.
+ * <p>Checks that, at any real time, at most one task works under a proven term. No due time runs twice, unless lost
+ * runs are repeated, and then with a larger token. The claimed due times in the entry increase. No due time runs that
+ * lies before the deployment of its schedule. An instance takes back a claim whose task it never began. After the
+ * faults, the job runs again, and each due time of the running instances has a run or a recorded reason.
  */
 final class JobWorkload implements Workload {
 

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 /**
  * Clients that count down the parts of a latch, wait for it and reset it.
  *
- * <p>N20: each answer was true at some time during the call. After a wait, all parts were counted down. After a
+ * <p>Checks that each answer was true at some time during the call. After a wait, all parts were counted down. After a
  * count-down, that part was. After a reset, none was. After the faults, all parts are counted down, and all clients see
  * the latch open.
  */

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * Candidates for one leadership that step down and return: latches, and elections with tasks. An operator may remove
  * entries.
  *
- * <p>N9: at any real time, at most one candidate leads, or works in a task under a proven term. A leader has its entry,
- * unless the operator has removed it, and got the leadership in its turn. Terms increase, and each listener receives
- * complete terms one after another. A task that ignores its stop signal keeps its ticket as long as its session. A
- * closed candidate leaves the queue.
+ * <p>Checks that, at any real time, at most one candidate leads, or works in a task under a proven term. A leader has
+ * its entry, unless the operator has removed it, and got the leadership in its turn. Terms increase, and each listener
+ * receives complete terms one after another. A task that ignores its stop signal keeps its ticket as long as its
+ * session. A closed candidate leaves the queue.
  */
 final class LeaderWorkload implements Workload {
 

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 /**
  * Users that repeatedly acquire a lock. An operator may remove tickets and change the number of permits.
  *
- * <p>N8: the holders at any real time are compatible. Each has its ticket, unless the operator has removed it, and got
- * the lock in its turn. An exclusive lock is granted in the order of tokens. The actions that a {@link FencingGate}
- * accepts, and the commits under the guard of a lease, have the same order.
+ * <p>Checks that the holders at any real time are compatible. Each has its ticket, unless the operator has removed it,
+ * and got the lock in its turn. An exclusive lock is granted in the order of tokens. The actions that a
+ * {@link FencingGate} accepts, and the commits under the guard of a lease, have the same order.
  */
 final class LockWorkload implements Workload {
 

@@ -30,9 +30,9 @@ import java.util.stream.Collectors;
  *
  * <p>An instance that restarts under its name has the same addresses. Each release has another weight and drain time.
  *
- * <p>N18: a caller sees the instances at its revision, calls each address by its latest registration, calls none that
- * it knows as draining, and ejects at most half of them. After the faults, each caller calls all open instances. When
- * all of them close, no caller calls them any more, even if its watch has skipped the drain.
+ * <p>Checks that a caller sees the instances at its revision, calls each address by its latest registration, calls none
+ * that it knows as draining, and ejects at most half of them. After the faults, each caller calls all open instances.
+ * When all of them close, no caller calls them any more, even if its watch has skipped the drain.
  */
 final class ServiceWorkload implements Workload {
 

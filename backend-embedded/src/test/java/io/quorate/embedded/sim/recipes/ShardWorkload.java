@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Instances of a service with a few shards that start and stop. An outdated planner restores old plans, and an operator
  * may remove entries.
  *
- * <p>N16: at any real time, at most one instance serves a shard under a proof. Each owner has its entry, unless the
- * operator has removed it, and got the shard in its turn. Tokens increase, and the writes under a shard's guard have
- * their order.
+ * <p>Checks that, at any real time, at most one instance serves a shard under a proof. Each owner has its entry, unless
+ * the operator has removed it, and got the shard in its turn. Tokens increase, and the writes under a shard's guard
+ * have their order.
  *
  * <p>After the faults, a working task serves each shard, unless the plan reserves it for a name that no instance has.
  * The instances have shares by their weights. Releases differ in their weights, graces and numbers of shards, and in

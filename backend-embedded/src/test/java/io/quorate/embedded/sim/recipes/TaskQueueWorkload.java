@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * An operator may remove the places of consumers. In some schedules one client only consumes, and the others take one
  * task and exit, so that the consumer may never see them.
  *
- * <p>N18: at any real time, at most one consumer has a task under a proof, and the tokens of a task increase. From its
- * confirmation until its completion, a task is in the queue once. Each result is stored once, and no task with a result
- * is in the queue. The queue never exceeds its limit. After the faults, all tasks are completed.
+ * <p>Checks that, at any real time, at most one consumer has a task under a proof, and the tokens of a task increase.
+ * From its confirmation until its completion, a task is in the queue once. Each result is stored once, and no task with
+ * a result is in the queue. The queue never exceeds its limit. After the faults, all tasks are completed.
  */
 final class TaskQueueWorkload implements Workload {
 

@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
  * Clients that add 1 to a number, once or several times at once, and generate ids. An operator may delete the entries
  * of both.
  *
- * <p>N19: the number equals the confirmed additions, plus at most the uncertain ones. No two additions have the same
- * sum, unless the operator has deleted the number. No id is returned twice, the floor never falls, and the ids of a
- * client increase. After the faults, all calls end, and each client reads the number and gets an id.
+ * <p>Checks that the number equals the confirmed additions, plus at most the uncertain ones. No two additions have the
+ * same sum, unless the operator has deleted the number. No id is returned twice, the floor never falls, and the ids of
+ * a client increase. After the faults, all calls end, and each client reads the number and gets an id.
  */
 final class ValueWorkload implements Workload {
 
