@@ -11,23 +11,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Drives the members of one process and the sessions that they serve, on its own thread and on threads that wait for a
- * result.
+ * The event loop that runs the members of one process and the sessions that they serve.
  *
- * <p>The thread that holds the loop's lock does the work. A thread that has made work and waits for the outcome
- * {@linkplain #help helps}: if the lock is free, it does all waiting work, also that of others, and wakes no other
- * thread (Hendler, Incze, Shavit, Tzafrir: "Flat Combining and the Synchronization-Parallelism Tradeoff", SPAA 2010). A
- * thread that does not wait {@linkplain #wakeUp wakes} the loop's thread, which also runs the ticks and timers.
+ * <p>The loop has its own thread, but any thread that holds the loop's lock may do the work. This saves thread
+ * switches. A thread that submits work has three choices:
  *
- * <p>A thread that is about to make more work {@linkplain #promiseHelp promises} to help afterwards. Until then the
- * work gathers, and one running thread does all of it, instead of a thread that is woken for each piece. A promise
- * expires after a moment, because the thread may be delayed.
+ * <ul>
+ *   <li>If it does not wait for the result, it calls {@link #wakeUp}, and leaves the work to the loop's thread.
+ *   <li>If it waits for the result, it calls {@link #signal} and {@link #help}. If the lock is free, this
+ *       <em>helper</em> does the queued work itself, including that of other threads (Hendler, Incze, Shavit, Tzafrir:
+ *       "Flat Combining and the Synchronization-Parallelism Tradeoff", SPAA 2010).
+ *   <li>If it is about to submit more work, it calls {@link #promiseHelp} first and helps afterwards. In between, new
+ *       work does not wake the loop's thread, so the helper can do it in one batch. The promise expires after a short
+ *       time, in case the helper is delayed.
+ * </ul>
  *
- * <p>No work is lost between them: a thread signals after it has made work, and the lock holder checks for a signal
- * after unlocking.
+ * <p>Queued work is never overlooked: a thread sets a flag after it has submitted work, and the lock holder checks that
+ * flag again after unlocking.
  *
- * <p>The loop does not catch up on missed ticks. Otherwise, after a pause of this process, the members would take each
- * other for silent.
+ * <p>The members count time in <em>ticks</em>, which the loop delivers at a fixed interval. It skips missed ticks. If
+ * it delivered them all after a pause of this process, the members would time out before they could hear from each
+ * other.
  *
  * <p>Thread-safe.
  */
@@ -35,21 +39,25 @@ public final class EnsembleLoop implements Runnable, Driving {
 
     private static final Logger log = EscapingLogger.of(EnsembleLoop.class);
 
-    /** How often a helper looks for more work before it leaves the rest to the loop's thread. */
+    /** The limit of consecutive iterations for a helper, which then leaves the remaining work to the loop's thread. */
     private static final int HELPING_ITERATIONS = 64;
 
     /**
-     * How many iterations of work the loop's thread, or a helper with other duties, does before it checks the clock.
+     * The number of iterations between two checks whether a tick is due. Also the limit of consecutive iterations for
+     * the loop's thread and for {@link #helpBriefly}.
      */
     private static final int ITERATIONS_PER_LOOK = 4;
 
-    /** How long the thread leaves background work to helpers. */
+    /** How long the loop's thread pauses its background work after regular work, to keep the lock free for helpers. */
     private static final long BACKGROUND_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** A timer wakes the thread only if it is due this much earlier. Two readings of the clock always differ. */
+    /**
+     * A timer wakes the loop's thread only if it is due more than this long before the planned wake-up. Without a
+     * tolerance, the same deadline could seem earlier when it is computed from another reading of the clock.
+     */
     private static final long TIMER_SLACK_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
-    /** How long other threads rely on a promise to help. */
+    /** How long a promise to help is valid. */
     private static final long PROMISE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
     /** The work of a loop. The thread that holds the loop's lock calls all methods. */
@@ -63,7 +71,7 @@ public final class EnsembleLoop implements Runnable, Driving {
             return false;
         }
 
-        /** Lets a tick pass. */
+        /** Advances the members' time by one tick. */
         void tick();
 
         /** Returns in how many nanoseconds a timer is due, {@link Long#MAX_VALUE} if there is none. */
@@ -72,7 +80,7 @@ public final class EnsembleLoop implements Runnable, Driving {
         /** Halts the members because errors repeat, and reports why. Called again for each further error. */
         default void halt(Error cause) {}
 
-        /** Returns whether the thread may end. */
+        /** Returns whether the loop's thread may end. */
         boolean isDone();
     }
 
@@ -88,10 +96,10 @@ public final class EnsembleLoop implements Runnable, Driving {
 
     private volatile boolean asleep;
 
-    /** When the thread will read the clock again. */
+    /** When the loop's thread plans to wake up, on the monotonic clock. */
     private volatile long wakesAt;
 
-    /** Until when other threads rely on a promise to help. */
+    /** When the latest promise to help expires, on the monotonic clock. */
     private volatile long promisedUntil;
 
     // The lock guards the remaining fields.
@@ -101,7 +109,7 @@ public final class EnsembleLoop implements Runnable, Driving {
     /** Whether a helper has run since the loop's thread last considered background work. */
     private boolean helped;
 
-    /** Whether any thread has done regular work since then. */
+    /** Whether any thread has done regular work since the loop's thread last considered background work. */
     private boolean worked;
 
     /** Whether background work remains. */
@@ -126,21 +134,21 @@ public final class EnsembleLoop implements Runnable, Driving {
             try {
                 thread.start();
             } catch (Throwable e) {
-                // The process may be able to start threads again when the next caller comes.
+                // Let the next caller try again: the process may be out of threads only temporarily.
                 started.set(false);
                 throw e;
             }
         }
     }
 
-    /** Announces work after it was made. The caller must {@link #help} afterwards. */
+    /** Records that the caller has submitted work, but wakes no thread. The caller must {@link #help} afterwards. */
     public void signal() {
         if (!signalled) {
             signalled = true;
         }
     }
 
-    /** Announces work after it was made, and lets another thread do it. Called by any thread. */
+    /** Records that the caller has submitted work, and makes sure that another thread does it. Called by any thread. */
     public void wakeUp() {
         signal();
         // Unpark only if no other thread will see the work. The lock holder checks again after unlocking, and so does a
@@ -150,19 +158,22 @@ public final class EnsembleLoop implements Runnable, Driving {
         }
     }
 
-    /** Makes sure that the thread wakes before a timer is due. Called by any thread. */
+    /** Wakes the loop's thread if it would sleep past the given time of the monotonic clock. Called by any thread. */
     public void wakeBy(long nanos) {
         if (asleep && wakesAt - nanos > TIMER_SLACK_NANOS) {
             LockSupport.unpark(thread);
         }
     }
 
-    /** Returns whether work may wait while no thread does any. */
+    /** Returns whether there may be queued work while no thread holds the loop's lock. */
     public boolean needsHelp() {
         return signalled && !driving.isLocked();
     }
 
-    /** Does the announced work unless another thread does it. Called by any thread that holds no lock of the work. */
+    /**
+     * Does the queued work on the calling thread, unless another thread holds the loop's lock. The caller must not hold
+     * any lock that the work needs.
+     */
     public void help() {
         help(HELPING_ITERATIONS, false);
     }
@@ -176,15 +187,15 @@ public final class EnsembleLoop implements Runnable, Driving {
         promisedUntil = monotonicNanos.getAsLong() + PROMISE_NANOS;
     }
 
-    /** Keeps a promise: helps until no work waits or a thread promises again. */
+    /** Ends the current promise and {@linkplain #help helps}. Stops early if a thread makes a new promise. */
     public void helpAsPromised() {
         promisedUntil = monotonicNanos.getAsLong();
         help(HELPING_ITERATIONS, true);
     }
 
     /**
-     * Keeps the promise of a thread that has other duties: helps for a few iterations and leaves the rest to the loop's
-     * thread.
+     * Like {@link #helpAsPromised}, but leaves the remaining work to the loop's thread after a few iterations. For
+     * callers that must soon return to their own task, such as reading from a socket.
      */
     @Override
     public void helpBriefly() {
@@ -210,7 +221,7 @@ public final class EnsembleLoop implements Runnable, Driving {
                 driving.unlock();
             }
             if (foundMore) {
-                // The loop's thread would leave the new background work until the next tick.
+                // Wake the loop's thread, or the new background work would wait until the next tick.
                 LockSupport.unpark(thread);
             }
             if (!finished) {
@@ -224,10 +235,10 @@ public final class EnsembleLoop implements Runnable, Driving {
     }
 
     /**
-     * Does the work, lets a tick pass if one is due, and updates {@link #wakesAt}. Returns whether the loop's thread
-     * may sleep until the wake-up that it had planned.
+     * Does the queued work, delivers a tick if one is due, and updates {@link #wakesAt}. Returns whether the loop's
+     * thread may sleep until its planned wake-up.
      *
-     * @param untilPromised whether to leave the remaining work to another thread as soon as that promises to help
+     * @param untilPromised whether to stop as soon as a thread promises to help
      */
     private boolean drive(int iterations, boolean untilPromised) {
         boolean idle = runUntilIdle(iterations, untilPromised);
@@ -260,8 +271,9 @@ public final class EnsembleLoop implements Runnable, Driving {
     }
 
     /**
-     * No failure may end the loop's thread, or keep a caller that helps from its result: all members and sessions
-     * depend on it. If errors repeat, the members halt, and the loop continues so that they and the sessions can end.
+     * Handles a failure of the work without throwing. All members and sessions depend on the loop's thread, so it must
+     * survive, and a helper must still get its own result. If {@link Error}s repeat, this method halts the members. The
+     * loop continues even then, so that the members and sessions can shut down.
      */
     private void continueAfter(Throwable failure) {
         try {
@@ -271,13 +283,14 @@ public final class EnsembleLoop implements Runnable, Driving {
                 log.error("{} continues after a failure", thread.getName(), failure);
             }
         } catch (Throwable again) {
-            // There is not even memory for the report. The next error tries again.
+            // Logging or halting failed too, probably for lack of memory. Try again at the next error.
         }
     }
 
     /**
-     * Does a piece of background work on the loop's thread unless helpers have done some. After other work the thread
-     * pauses for a moment, because a caller that finds the lock taken has to wait for another thread.
+     * Does a piece of background work on the loop's thread, unless helpers are already making progress with it. After
+     * recent regular work, the thread should pause before the next piece. That keeps the lock free, so that callers can
+     * do their own work instead of waiting for this thread.
      *
      * @return the longest time that the thread may sleep afterwards, in nanoseconds
      */
@@ -300,13 +313,13 @@ public final class EnsembleLoop implements Runnable, Driving {
                     return true;
                 }
             } catch (Throwable e) {
-                // Members catch their own failures, so the sessions' side has a defect. The next tick does the rest,
-                // so that a lasting failure does not keep the thread busy.
+                // Members catch their own failures, so this one comes from the sessions' code. Leave the remaining work
+                // until the next tick, so that a permanent failure does not cause a busy loop.
                 continueAfter(e);
                 return true;
             }
             worked = true;
-            // Iterations may be long, and the other members wait for the heartbeat of a tick.
+            // Stop when a tick is due: it sends the heartbeats that the other members expect.
             boolean tickIsDue =
                     (iteration + 1) % ITERATIONS_PER_LOOK == 0 && monotonicNanos.getAsLong() - nextTick >= 0;
             if (tickIsDue || (untilPromised && isHelpPromised())) {
@@ -326,7 +339,7 @@ public final class EnsembleLoop implements Runnable, Driving {
     public void run() {
         while (true) {
             long pause = Long.MAX_VALUE;
-            // A helper that holds the lock also runs the ticks. Waiting for the lock would hold up all helpers.
+            // Do not wait for the lock, which would delay the helpers. A helper that holds it also delivers the ticks.
             if (driving.tryLock()) {
                 try {
                     drive(ITERATIONS_PER_LOOK, true);
@@ -349,8 +362,8 @@ public final class EnsembleLoop implements Runnable, Driving {
         long now = monotonicNanos.getAsLong();
         long pause = Math.min(wakesAt - now, atMost);
         if (signalled) {
-            // The lock holder checks again after unlocking, and so does a promised helper. Sleep briefly in case
-            // neither does.
+            // There may be queued work. The lock holder or the thread that promised to help should do it, so sleep only
+            // briefly and check again. If there is no such thread, do not sleep.
             pause = driving.isLocked() ? tickNanos / 4 : promisedUntil - now;
         }
         if (pause > 0) {

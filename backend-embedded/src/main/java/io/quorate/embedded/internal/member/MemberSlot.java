@@ -7,8 +7,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what a member keeps between its runs, or <em>incarnations</em>, in one process: its id, and its directory or
- * its disk in memory. The host starts each run through it. Confined to the ensemble's loop.
+ * Starts and restarts one member of an ensemble within a process.
+ *
+ * <p>Each start creates a new {@link Member} object, called an <em>incarnation</em>. The slot keeps the things that
+ * survive a restart: the member's id, and its data directory or in-memory storage.
+ *
+ * <p>Not thread-safe: only the ensemble's loop may use it.
  */
 public final class MemberSlot {
 
@@ -24,10 +28,10 @@ public final class MemberSlot {
     /**
      * Creates a slot without a running member.
      *
-     * @param directory where the ensemble keeps its data, or {@code null} for in memory
-     * @param slowDiskNanos how long making records durable may take before the member warns; a leader steps down at
-     *     three times as much
-     * @param driving the loop that the storage's thread helps after it has reported durable records
+     * @param directory the ensemble's data directory, or {@code null} to keep the data in memory
+     * @param slowDiskNanos how long a sync to disk may take before the member warns; a leader steps down if it takes
+     *     three times as long
+     * @param driving lets the storage thread run the ensemble's loop after a sync, instead of waking another thread
      */
     public MemberSlot(int id, @Nullable EnsembleDirectory directory, long slowDiskNanos, Driving driving) {
         this.id = id;
@@ -51,7 +55,7 @@ public final class MemberSlot {
      *
      * @param network connects the member to the others
      * @param storage wraps the member's storage
-     * @throws IllegalStateException if the member has not ended, or its storage is not released yet
+     * @throws IllegalStateException if the previous incarnation is still running or has not yet released its storage
      */
     public void start(MemberSettings settings, Network network, UnaryOperator<MemberStore> storage, Runnable wakeUp) {
         Member present = member;
@@ -74,8 +78,10 @@ public final class MemberSlot {
     }
 
     /**
-     * Returns a number for a new disk, which must differ from all other disks of the member. It combines the time with
-     * the low bits of the incarnation. Those are random for a member in its own process, so equal clocks do no harm.
+     * Returns an id for a new, empty disk. It must differ from the ids of the member's earlier disks, so that the
+     * ensemble notices the loss of their data. The id combines the current time with the low bits of the incarnation
+     * number. For a member in its own process these bits are random, which protects against a clock that repeats a
+     * time.
      */
     private static long newDisk(MemberSettings settings) {
         long incarnation = settings.zab().incarnation() & ((1L << INCARNATION_BITS) - 1);

@@ -7,23 +7,32 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The heap that all connections of the ZooKeeper port share: their buffers, requests, replies, events, watches and
- * identities.
+ * Limits the total heap memory that the client connections of the ZooKeeper port use.
  *
- * <p>A connection pauses while more than its {@linkplain #allowance allowance} waits. If that is not enough, the port
- * closes the worst consumers. Bytes in transit weigh more the longer they have waited, so a client that reads a large
- * node promptly outlasts clients that have stalled with less. Thread-safe, but only the ensemble's loop may call
- * {@link #enforce}, which closes connections.
+ * <p>Each connection records its usage in an {@link Account}. Requests, replies and events count as bytes <em>in
+ * transit</em>. Fixed buffers, watches and authenticated identities count as <em>held</em> bytes.
+ *
+ * <p>The limit is applied in two steps. First, a connection pauses while it has more bytes queued than
+ * {@link #allowance} permits. Second, if the total still exceeds the limit, {@link #enforce} closes connections. It
+ * ranks them by their <em>weight</em>: their usage, in which bytes in transit count more the longer they have waited.
+ * So a stalled client is closed before a client that uses more memory for a moment to read a large node.
+ *
+ * <p>{@link ConsumerRanking} compares the total weights of client addresses before those of single connections.
+ *
+ * <p>Thread-safe, except that only the ensemble's loop may call {@link #enforce}.
  */
 final class MemoryBudget {
 
     private static final int ALLOWANCE_BYTES = 1 << 20;
     private static final int SCARCE_ALLOWANCE_BYTES = 16 << 10;
 
-    /** A connection's bytes in transit weigh once more for each such period since it last had none. */
+    /**
+     * Bytes in transit count twice at this age, three times at twice this age, and so on. Their age is the time since
+     * the connection last had no bytes in transit.
+     */
     private static final double AGING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A busy connection may always have bytes in transit, so their age is capped. */
+    /** Caps the age, because a healthy but busy connection may always have bytes in transit. */
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final long limit;
@@ -50,12 +59,15 @@ final class MemoryBudget {
         return used.get() > limit;
     }
 
-    /** Returns how many bytes may wait in each direction before a connection pauses. */
+    /**
+     * Returns how many bytes a connection may queue in each direction before it pauses. The number drops once half of
+     * the budget is used.
+     */
     int allowance() {
         return used.get() < limit / 2 ? ALLOWANCE_BYTES : SCARCE_ALLOWANCE_BYTES;
     }
 
-    /** Returns the size of the largest reply. */
+    /** Returns the maximum size of a single reply, in bytes. */
     int maxReplyBytes() {
         return (int) (limit / 4);
     }
@@ -63,7 +75,7 @@ final class MemoryBudget {
     /**
      * Opens the account of a connection.
      *
-     * @param evict ends the connection and drops its data; runs on the loop
+     * @param evict closes the connection and drops its data; {@link #enforce} calls it on the ensemble's loop
      */
     Account open(String address, Runnable evict) {
         Account account = new Account(address, evict);
@@ -72,8 +84,8 @@ final class MemoryBudget {
     }
 
     /**
-     * Closes connections if the budget is exceeded. It frees an eighth, so that the next byte does not exceed it again.
-     * Only the loop calls this.
+     * If the budget is exceeded, closes connections until an eighth of it is free. This margin keeps the next request
+     * from exceeding it again. Only the ensemble's loop may call this method.
      */
     void enforce() {
         if (!isExceeded()) {
@@ -93,7 +105,7 @@ final class MemoryBudget {
         }
     }
 
-    /** The part of one connection. Changes after it was closed have no effect. */
+    /** The memory usage of one connection. A closed account ignores all changes. */
     final class Account {
         private final String address;
         private final Runnable evict;
@@ -107,7 +119,7 @@ final class MemoryBudget {
             this.evict = evict;
         }
 
-        /** Adds bytes that stay: fixed buffers, watches and identities. A negative number releases them. */
+        /** Adds the bytes of fixed buffers, watches and identities. A negative number releases them. */
         synchronized void hold(long bytes) {
             if (!closed) {
                 held += bytes;
@@ -134,7 +146,7 @@ final class MemoryBudget {
             return inTransit + " for requests, replies and events, and " + held + " for watches and buffers";
         }
 
-        /** Releases everything. Idempotent. */
+        /** Returns all bytes of this account to the budget. Idempotent. */
         synchronized void close() {
             if (!closed) {
                 closed = true;

@@ -16,8 +16,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Asks the user's provider as Curator does. If it fails, the list is empty, and the servers refuse to create the node.
- * The provider's latest failure is then the cause of the error. Confined to the event loop.
+ * Gets the access control list (ACL) of each new node from the user's {@link ACLProvider}. Like Curator, it asks for
+ * the ACL of the path first, and uses the provider's default ACL if that is {@code null}.
+ *
+ * <p>If the provider throws or gives no ACL, {@link #of} returns an empty list, so ZooKeeper refuses to create the node
+ * and answers {@code INVALIDACL}. {@link #failure} turns that answer into an exception whose cause is the provider's
+ * most recent failure.
+ *
+ * <p>Not thread-safe: only the event loop may use it.
  */
 final class ProvidedAccessLists implements AccessLists {
 

@@ -50,23 +50,29 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tries each way to hold a lock or a leadership against each way in which that can end. Each cell answers four
- * questions:
+ * Tests the handover of a lock or a leadership that ends while the holder's task is still running.
+ *
+ * <p>A {@code Way} is an API through which the task runs, and an {@code End} is an event that ends the ownership. For
+ * each combination, one client (the holder) runs a task while a second client (the rival) waits. The tests check that:
  *
  * <ol>
- *   <li>Do two tasks overlap? The test counts the tasks that run, whatever their leases say.
- *   <li>Is the task told to stop before another one begins?
- *   <li>Does the next task get its turn without an operator?
- *   <li>Do the callback and the event name the true cause?
+ *   <li>The two tasks never overlap. This is judged by the code that is running, not by the state of the leases.
+ *   <li>The holder's task gets a stop signal, such as an interrupt, before the next task begins.
+ *   <li>The next task begins without the help of an operator.
+ *   <li>The {@code onLost} callback and the listener's event report the correct cause.
  * </ol>
  *
- * <p>Most tasks continue after their signal, as a read from a socket does. If the client stays cut off, its session
- * expires, so all tasks obey. ShedLock's extensions and the shutdown of real processes have their rows in
- * {@code KeepAliveTest} and {@code SigtermTest}.
+ * <p>Most tasks deliberately continue after the stop signal, like a task that is blocked on a socket. With
+ * {@code CUT_OFF}, all tasks stop at the signal, because the rival cannot be held back once the holder's session
+ * expires.
+ *
+ * <p>{@code KeepAliveTest} covers the extension of ShedLock's locks, and {@code SigtermTest} the shutdown of real
+ * processes.
  */
 public abstract class HoldEndContract extends RecipeContract {
     private static final Duration LONG = Duration.ofMinutes(2);
 
+    /** The API through which a task holds a lock or a leadership. The checks depend on the order of the constants. */
     enum Way {
         RUN,
         RUN_ASYNC,
@@ -74,7 +80,7 @@ public abstract class HoldEndContract extends RecipeContract {
         ASYNC_IN_BREAKER,
         ASYNC_IN_BLOCKING_BREAKER,
         ASYNC_IN_SECOND_LOCK,
-        /** Returns a {@link StoppableFuture}, whose action is the signal to stop. */
+        /** The task returns a {@link StoppableFuture}. The call of its stop action is the stop signal. */
         STOPPABLE,
         STOPPABLE_AROUND_BREAKER,
         STOPPABLE_IN_SECOND_LOCK,
@@ -89,7 +95,7 @@ public abstract class HoldEndContract extends RecipeContract {
         SEMAPHORE_CLOSED_IF_HELD,
         MULTI_LOCK_CLOSED_IF_HELD,
         ELECTION,
-        /** Returns at its interrupt, which comes before the lease expires. */
+        /** The task returns as soon as it is interrupted, which happens before the lease expires. */
         PROMPT_ELECTION,
         ASYNC_ELECTION,
         STOPPABLE_ELECTION,
@@ -111,21 +117,25 @@ public abstract class HoldEndContract extends RecipeContract {
         }
     }
 
+    /** The event that ends the holder's ownership. */
     enum End {
-        /** The proof of the session runs out, but the session lives on, as when ZooKeeper's leader freezes. */
+        /** The lease expires, but the session survives, as when ZooKeeper's leader freezes. */
         OUTAGE,
-        /** The holder never hears from the backend again, which expires its session. */
+        /** The holder loses contact with the backend permanently, and the backend expires its session. */
         CUT_OFF,
         STEP_DOWN,
         CLOSED_RECIPE,
         CLOSED_CLIENT;
 
-        /** A lock has neither a step-down nor a recipe to close. */
+        /** Returns whether this event can happen to the given way. A lock cannot step down or be closed as a recipe. */
         boolean fits(Way way) {
             return (this != STEP_DOWN && this != CLOSED_RECIPE) || way.compareTo(Way.ELECTION) >= 0;
         }
 
-        /** A closing client lets these tasks finish without a signal. The lock guide lists the same exceptions. */
+        /**
+         * Returns whether the task must get a stop signal. A closing client lets some kinds of task finish without one.
+         * The lock guide lists the same exceptions.
+         */
         boolean signals(Way way) {
             return this != CLOSED_CLIENT || !(way.returnsPlainFuture() || way == Way.JAVA_LOCK || way.isJob());
         }
@@ -200,7 +210,10 @@ public abstract class HoldEndContract extends RecipeContract {
         assertThat(failures).as("the failed cells of " + end).isEmpty();
     }
 
-    /** Waits until all contests meet a condition. Records those that do not, so that one run shows the whole column. */
+    /**
+     * Waits until all contests meet a condition. After a timeout, records those that do not instead of throwing, so
+     * that one run reports every way that fails.
+     */
     private void expect(String failure, Predicate<Contest> condition) {
         try {
             eventually(() -> contests.stream().allMatch(condition), failure);
@@ -209,12 +222,12 @@ public abstract class HoldEndContract extends RecipeContract {
         }
     }
 
-    /** The end of a session would permit a second task. */
+    /** Returns a session timeout so long that no session expires by accident, which would let the rival begin. */
     private Duration patientTimeout() {
         return Duration.ofSeconds(Math.max(12, 3 * fixture().sessionTimeout().toSeconds()));
     }
 
-    /** The holder and the rival of one name. */
+    /** One combination under test: a holder and the rival compete for a lock or leadership of their own. */
     private final class Contest {
         private final Way way;
         private final End end;
@@ -238,11 +251,15 @@ public abstract class HoldEndContract extends RecipeContract {
                             .sessionTimeout(patientTimeout())
                             .operationTimeout(LONG)
                             .listener(this::record));
-            // Only a closing client gives up after its timeouts.
+            // A closing client stops waiting for the task after this timeout, so it needs a long one. In all other
+            // cases, the rival must keep waiting even after a short timeout has passed.
             this.closeTimeout = end == End.CLOSED_CLIENT ? LONG : Duration.ofMillis(100);
         }
 
-        /** Lets a lease expire long before its session, so that a busy machine cannot change their order. */
+        /**
+         * Returns a backend on which leases expire long before their session, so that the lease expires first even on a
+         * busy machine. While {@code silentSinceNanos} is set, the leases are not extended.
+         */
         private Backend withShortProofs() {
             long beyondStopGrace = patientTimeout().dividedBy(10).plusSeconds(1).toNanos();
             return AlteredBackend.intercepting(fixture().backend(), (target, method, arguments, call) -> {
@@ -265,7 +282,10 @@ public abstract class HoldEndContract extends RecipeContract {
             }
         }
 
-        /** A Java lock has no callback, and the events of jobs and shards have no cause. */
+        /**
+         * Returns whether the callback and the first event reported the expected cause. Skips the callback for a Java
+         * lock, which has none, and the event for jobs and shards, whose events have no cause.
+         */
         boolean reportsTrueCause() {
             LossCause cause = end.causeFor(way);
             return (way == Way.JAVA_LOCK || causeOfCallback == cause)
@@ -427,7 +447,10 @@ public abstract class HoldEndContract extends RecipeContract {
             return work(held, Thread::interrupted);
         }
 
-        /** The first task works until it may end, and each later one only looks for it. Returns true for the first. */
+        /**
+         * The body of every task. The first task records its stop signal and runs until the test lets it end. A later
+         * task only checks that the first is no longer running. Returns whether this was the first task.
+         */
         private boolean work(@Nullable Lease held, BooleanSupplier signal) {
             if (begun.get() > 0) {
                 beginSuccessor();
