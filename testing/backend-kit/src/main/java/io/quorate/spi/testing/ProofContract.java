@@ -99,10 +99,13 @@ interface ProofContract extends ContractWorld {
     default void deadlineStandsStillWhileNothingIsHeard() {
         fixture().require(FaultKind.HANG);
         Session session = openElsewhere("tester");
+        long before = session.provenUntilNanos();
         long hungAt = session.ticker().nanos();
         fixture().hang(session);
         eventually(() -> session.ticker().nanos() >= hungAt + timeoutNanos() / 2, "half a timeout passes");
-        assertThat(session.provenUntilNanos()).isLessThanOrEqualTo(hungAt + longestProof());
+        assertThat(session.provenUntilNanos())
+                .isGreaterThanOrEqualTo(before)
+                .isLessThanOrEqualTo(hungAt + longestProof());
         fixture().restore(session);
     }
 
@@ -184,8 +187,10 @@ interface ProofContract extends ContractWorld {
     default void deadlineIsNotMovedByTheEndOfTheSession() {
         Session session = open();
         await(session.commit(Commit.builder().createOwned(A, null).build()));
+        long before = session.provenUntilNanos();
         session.close();
         assertThat(session.provenUntilNanos())
+                .isGreaterThanOrEqualTo(before)
                 .isLessThanOrEqualTo(session.ticker().nanos() + longestProof());
     }
 
