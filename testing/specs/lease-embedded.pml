@@ -1,6 +1,6 @@
 /*
  * The lease of a lock on the embedded quorum: SessionProof, SessionLink and SessionCore at the client, LeaderDuties and
- * SessionExpiry at the leader, up to Ownership.isHeld().
+ * SessionExpiry at the leader, up to GrantedTicket.isHeld().
  *
  * One client opens a session, holds a lock, and sends renewals, reads and a write. It may move to another member, and
  * the leader may change, any number of times. A replaced leader may not know it. Time may pass between any two steps,
@@ -25,7 +25,7 @@
  *     SessionExpiry.listeningTime, which does not count long pauses.
  *   - The client may renew and reconnect at any time. That includes the schedule of interval() and isOverdue().
  *   - The client's member may apply a record at any time after its commit, even before the leader does.
- *   - A renewal is a linearizable read that is not repeated. Both use Serving.joinRound.
+ *   - A renewal is a linearizable read that is not repeated. Both use SessionService.joinRound.
  *   - The other client gets the lock as soon as the end of the session is committed.
  *   - isHeld() is one step. The code reads the deadline before the clock, and an older deadline is never later. The
  *     model omits that a lost lease stays lost, which only makes isHeld() false more often.
@@ -76,7 +76,7 @@ mtype round = none;
 mtype request = opening;
 byte sentAge;
 bool isRepeated, hasWritten;
-byte lease; /* Ownership.provenNanos() */
+byte lease; /* GrantedTicket.provenNanos() */
 byte lostTicks;
 bool isClosedPublished;
 
@@ -158,7 +158,7 @@ active proctype Leader() {
        }
     /* LeaderDuties.run */
     :: d_step { isHeard -> noteHeard() }
-    /* LeaderDuties.beginRound. Serving.onConfirmed does not notify a session that is gone. */
+    /* LeaderDuties.beginRound. SessionService.onConfirmed does not notify a session that is gone. */
     :: d_step {
         round == asked && !hasOldLeader && hasValidator;
         if
@@ -171,7 +171,7 @@ active proctype Leader() {
             round = begun
         fi
        }
-    /* LeaderDuties.tick, SessionExpiry.look and LeaderDuties.expire */
+    /* LeaderDuties.tick, SessionExpiry.expireSilent and LeaderDuties.expire */
     :: d_step {
         session == tracked;
 #ifndef TICK_IGNORES_NEW_WRITES
@@ -220,7 +220,7 @@ active proctype Quorum() {
 #else
     :: d_step { round == begun && !hasOldLeader -> round = acknowledged }
 #endif
-    /* Serving.follow creates the LeaderDuties of a new leader, which may not have applied any record yet. */
+    /* SessionService.follow creates the LeaderDuties of a new leader, which may not have applied any record yet. */
     :: atomic {
         do
         :: lastIndex > commitIndex && lastIndex > OPEN_INDEX -> lastIndex--
@@ -320,7 +320,7 @@ active proctype Client() {
     od
 }
 
-/* Ownership.isHeld. The news of the expiry may never arrive. */
+/* GrantedTicket.isHeld. The news of the expiry may never arrive. */
 #ifdef NO_DEADLINE
 #define isHeld (request != opening && !isClosedPublished)
 #else

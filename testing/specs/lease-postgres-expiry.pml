@@ -3,7 +3,7 @@
  * their stamps, and clients that have just started ("newcomers") by the server's clock.
  *
  * Property
- *   isExclusive: while Ownership.isHeld() is true, no other client has been granted the lock.
+ *   isExclusive: while GrantedTicket.isHeld() is true, no other client has been granted the lock.
  *
  * Bounds
  *   The session timeout has TIMEOUT ticks. The server runs two calls of the holder at once, of which the holder has
@@ -85,7 +85,7 @@ bool isOtherGranted;
 
 bool isExclusive = true, neverReached = true;
 
-/* Ownership.isProven */
+/* GrantedTicket.isProven */
 #ifdef NO_DEADLINE
 #define isHeld (!isClosed)
 #else

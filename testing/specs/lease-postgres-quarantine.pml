@@ -4,7 +4,8 @@
  * server's clock.
  *
  * Property
- *   isExclusive: while Ownership.isHeld() is true for a lease of a former primary, the new one cannot grant the lock.
+ *   isExclusive: while GrantedTicket.isHeld() is true for a lease of a former primary, the new one cannot grant the
+ *     lock.
  *
  * Bounds
  *   There are FAILOVERS failovers, and two session timeouts of SHORT and LONG ticks. Pauses have any length.

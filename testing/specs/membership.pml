@@ -86,9 +86,9 @@
 #error The sets are too small for these bounds.
 #endif
 
-/* The Roster of a log that ends with each record. */
+/* The MembershipState of a log that ends with each record. */
 byte votersAfter[newLeaderRecord(EPOCHS + 1)];   /* the members that vote */
-byte replacedAfter[newLeaderRecord(EPOCHS + 1)]; /* the machines for which Roster.isReplaced is true */
+byte replacedAfter[newLeaderRecord(EPOCHS + 1)]; /* the machines for which MembershipState.isReplaced is true */
 
 /* The DurableState of each machine. */
 byte memberOf[MACHINES];
@@ -413,7 +413,7 @@ inline changeMembers() {
     }
 }
 
-/* MemberChanges.proposeAdmission and Roster.after: the leader logs that this disk replaces the member's others. */
+/* MemberChanges.proposeAdmission and MembershipState.after: logs that this disk replaces the member's others. */
 inline proposeAdmission() {
     append();
     for (i : 0 .. MACHINES - 1) {

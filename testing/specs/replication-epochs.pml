@@ -163,8 +163,8 @@ inline beginSynchronization() {
     hadLeader[chosenEpoch[me]] = true
 }
 
-/* ZabPeer.look and Leading.leave */
-inline look() {
+/* ZabPeer.startElection and Leading.leave */
+inline startElection() {
     for (other : 0 .. MEMBERS - 1) {
         isConnected[other] = isConnected[other] && unsynced[other].leader != me
     }
@@ -181,7 +181,7 @@ inline crash() {
         onDisk[other].isSameIncarnation = onDisk[other].isSameIncarnation && onDisk[other].leader != me;
         unsynced[other].isSameIncarnation = unsynced[other].isSameIncarnation && unsynced[other].leader != me
     }
-    look()
+    startElection()
 }
 
 #if EPOCHS > 4
@@ -199,7 +199,7 @@ active [MEMBERS] proctype Member() {
     :: d_step { onPromisePersisted() }
     :: d_step { beginSynchronization() }
     :: d_step { isConnected[me] -> isConnected[me] = false } /* The connection breaks. */
-    :: d_step { unsynced[me].epoch == 0 -> look() }          /* Looking.enter waits until the storage has settled. */
+    :: d_step { unsynced[me].epoch == 0 -> startElection() } /* Looking.enter waits until the storage has settled. */
     :: d_step { crash() }
     od
 }

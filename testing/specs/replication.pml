@@ -420,8 +420,8 @@ inline confirmRound() {
 
 #define isInMyEpoch(member) (epoch[member] == epoch[me])
 
-/* ZabPeer.look. It also clears the messages that have no receiver any more, which saves states. */
-inline look() {
+/* ZabPeer.startElection. It also clears the messages that have no receiver any more, which saves states. */
+inline startElection() {
     if
     :: role[me] == LEADING ->
         for (at : 0 .. MEMBERS - 1) {
@@ -453,7 +453,7 @@ inline crash() {
     reach(role[me] == LEADING && sent.commitIndex > onDisk[me]);
 #endif
     truncate(myLog, onDisk[me]);
-    look()
+    startElection()
 }
 
 active [MEMBERS] proctype Member() {
@@ -478,7 +478,7 @@ active [MEMBERS] proctype Member() {
     :: d_step { durable[me] = myLog.last; acknowledge() }
 #endif
 #ifdef NO_SETTLING
-    :: d_step { look() }
+    :: d_step { startElection() }
 #endif
 #ifdef NO_GAPLESS_STREAM
     :: d_step { role[me] == FOLLOWING && endEpoch(me) == epoch[me] && myLog.last + 1 < sent.proposed.last ->

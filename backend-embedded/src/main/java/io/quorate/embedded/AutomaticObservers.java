@@ -18,10 +18,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 
 /**
- * Adds and removes observers (members without a vote) automatically if all members share an {@link AddressPattern}, as
- * the pods of a StatefulSet do. The ids 1 to {@code pattern.voters()} are the voters. A member with a larger id asks to
- * be added for as long as it does not serve. The leader removes an observer that stays away. Neither can change the
- * quorum. The leader refuses a member that an operator has removed.
+ * Adds and removes observers (members without a vote) automatically if all members share a
+ * {@link MemberAddressPattern}, as the pods of a StatefulSet do. The ids 1 to {@code pattern.voters()} are the voters.
+ * A member with a larger id asks to be added for as long as it does not serve. The leader removes an observer that
+ * stays away. Neither can change the quorum. The leader refuses a member that an operator has removed.
  *
  * <p>The member's loop calls {@code tick}, which makes one check per election timeout. Asking blocks, so a network
  * thread runs {@link #askVoters}, and reports through the atomic and the volatile field.
@@ -41,7 +41,7 @@ final class AutomaticObservers {
     }
 
     private final int self;
-    private final AddressPattern pattern;
+    private final MemberAddressPattern pattern;
     private final long timeoutChecks;
 
     /** At the leader, the number of checks for which each observer has been away. */
@@ -54,7 +54,7 @@ final class AutomaticObservers {
 
     private volatile Optional<String> refusal = Optional.empty();
 
-    AutomaticObservers(MemberOptions config, AddressPattern pattern) {
+    AutomaticObservers(MemberOptions config, MemberAddressPattern pattern) {
         this.self = config.id();
         this.pattern = pattern;
         this.timeoutChecks = pattern.observerTimeout().dividedBy(config.electionTimeout());
@@ -86,7 +86,7 @@ final class AutomaticObservers {
         if (member.isServing()) {
             acceptedInVain.set(0);
         }
-        if (member.lifecycle() != Lifecycle.RUNNING || ticks++ % Host.TICKS_PER_ELECTION != 0) {
+        if (member.lifecycle() != Lifecycle.RUNNING || ticks++ % MemberHost.TICKS_PER_ELECTION != 0) {
             return;
         }
         if (member.isServing() && member.leader() == self) {

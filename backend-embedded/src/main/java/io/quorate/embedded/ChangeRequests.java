@@ -105,8 +105,8 @@ final class ChangeRequests {
         }
     }
 
-    private static final int RECORD_TIMEOUT_TICKS = 20 * Host.TICKS_PER_ELECTION;
-    private static final int EXCLUDED_TIMEOUT_TICKS = 5 * Host.TICKS_PER_ELECTION;
+    private static final int RECORD_TIMEOUT_TICKS = 20 * MemberHost.TICKS_PER_ELECTION;
+    private static final int EXCLUDED_TIMEOUT_TICKS = 5 * MemberHost.TICKS_PER_ELECTION;
 
     private final Queue<Pending> all = new ConcurrentLinkedQueue<>();
 
@@ -193,7 +193,7 @@ final class ChangeRequests {
             // Another change came first. It may have taken the address, or added the same member elsewhere.
             prepare(member, request);
         } else {
-            request.ticks = Host.TICKS_PER_ELECTION;
+            request.ticks = MemberHost.TICKS_PER_ELECTION;
             request.before = member.members();
             member.requireServing().changeMembers(change, reason -> fail(request, reason));
         }

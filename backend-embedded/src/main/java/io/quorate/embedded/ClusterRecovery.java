@@ -5,7 +5,7 @@ import static io.quorate.internal.Printable.printable;
 import io.quorate.Incubating;
 import io.quorate.embedded.internal.log.disk.StorageException;
 import io.quorate.embedded.internal.member.DirectoryDisks;
-import io.quorate.embedded.internal.member.Survivor;
+import io.quorate.embedded.internal.member.QuorumLossRecovery;
 import io.quorate.embedded.internal.session.EmbeddedBackend;
 import io.quorate.embedded.internal.transport.PeerAddress;
 import io.quorate.spi.Generation;
@@ -64,11 +64,11 @@ public final class ClusterRecovery implements AutoCloseable {
 
     private final Path directory;
     private final Set<Risk> accepted = EnumSet.noneOf(Risk.class);
-    private final Survivor survivor;
+    private final QuorumLossRecovery survivor;
     private final InstantSource clock;
     private boolean isUsed;
 
-    private ClusterRecovery(Path directory, Survivor survivor, InstantSource clock) {
+    private ClusterRecovery(Path directory, QuorumLossRecovery survivor, InstantSource clock) {
         this.directory = directory;
         this.survivor = survivor;
         this.clock = clock;
@@ -92,7 +92,8 @@ public final class ClusterRecovery implements AutoCloseable {
                     printable(directory + " is not a directory; name the directory of a member"));
         }
         try {
-            return new ClusterRecovery(directory, Survivor.open(new DirectoryDisks(directory), clock::millis), clock);
+            return new ClusterRecovery(
+                    directory, QuorumLossRecovery.open(new DirectoryDisks(directory), clock::millis), clock);
         } catch (IOException | StorageException e) {
             throw DataDirectoryException.translate(e);
         }

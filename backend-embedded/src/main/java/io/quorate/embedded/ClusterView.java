@@ -27,7 +27,7 @@ final class ClusterView {
     private static final String KIND = "embedded";
 
     private final MemberOptions config;
-    private final MemberSupervisor.Known known;
+    private final MemberMonitor.Known known;
     private final Map<Integer, List<Member>> reports = new HashMap<>();
 
     /**
@@ -36,7 +36,7 @@ final class ClusterView {
      * @param own the status of this member with all alerts
      * @param received the last report of each connected member
      */
-    ClusterView(MemberOptions config, MemberSupervisor.Known known, MemberStatus own, Map<Integer, String> received) {
+    ClusterView(MemberOptions config, MemberMonitor.Known known, MemberStatus own, Map<Integer, String> received) {
         this.config = config;
         this.known = known;
         received.forEach((id, text) ->
@@ -45,11 +45,11 @@ final class ClusterView {
     }
 
     /** Returns the report that a member sends. */
-    static String report(MemberSupervisor.Known known, MemberStatus own) {
+    static String report(MemberMonitor.Known known, MemberStatus own) {
         return String.join("\n", ViewText.format(new BackendView(KIND, serves(own.role()), rowsOf(known, own))));
     }
 
-    private static List<Member> rowsOf(MemberSupervisor.Known known, MemberStatus own) {
+    private static List<Member> rowsOf(MemberMonitor.Known known, MemberStatus own) {
         Member self = own.view(OptionalLong.empty());
         OptionalLong lag = own.role() == Role.LEADER ? OptionalLong.of(0) : OptionalLong.empty();
         List<Member> rows = new ArrayList<>(List.of(row(self, lag, self.alert(), Optional.empty(), votes(own))));

@@ -61,8 +61,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
     private final Logger log;
     private final EnsembleOptions config;
-    private final EnsembleStatus status;
-    private final Host host;
+    private final EnsembleMonitor status;
+    private final MemberHost host;
     private final MemberAudit audit = new MemberAudit(() -> host().newClient());
     /** Held while the members change, because each change chooses an id or stops a member. */
     private final ReentrantLock changing = new ReentrantLock();
@@ -74,8 +74,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         Environment environment = surroundings.around(Environment.PLAIN, new Controls());
         this.log = environment.loggers().getLogger(EmbeddedEnsemble.class.getName());
         this.config = config;
-        this.status = new EnsembleStatus(config);
-        this.host = new Host(
+        this.status = new EnsembleMonitor(config);
+        this.host = new MemberHost(
                 "ensemble",
                 config.address(),
                 config,
@@ -410,7 +410,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     // ---- what tests do
 
     /** Returns the members of this ensemble, and the loop that drives them. */
-    Host host() {
+    MemberHost host() {
         return host;
     }
 

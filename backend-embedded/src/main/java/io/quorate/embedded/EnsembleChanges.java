@@ -28,7 +28,7 @@ record EnsembleChanges(
         Logger log,
         MemberOptions config,
         PeerTrust trust,
-        MemberSupervisor membership,
+        MemberMonitor membership,
         Supplier<TcpNetwork> network,
         Supplier<ClosableEventLoop> eventLoops,
         MemberAudit audit,
@@ -120,7 +120,7 @@ record EnsembleChanges(
     }
 
     /** Adds an observer at its own request. It may ask before its name resolves, so the address is not checked. */
-    CompletableFuture<Void> join(int id, AddressPattern pattern, String requester) {
+    CompletableFuture<Void> join(int id, MemberAddressPattern pattern, String requester) {
         String identity = config.security() instanceof MemberSecurity.MutualTls ? pattern.identityOf(id) : "";
         MemberChange change = new MemberChange(
                 MemberChange.Kind.JOIN, id, pattern.addressOf(id).toString(), identity);

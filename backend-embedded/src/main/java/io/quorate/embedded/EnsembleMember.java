@@ -76,9 +76,9 @@ public final class EnsembleMember implements AutoCloseable {
     private final SecureRandom random;
     private final long incarnation;
     private final AddressBook addresses;
-    private final MemberSupervisor supervisor;
+    private final MemberMonitor supervisor;
     private final EnsembleDirectory directory;
-    private final Host host;
+    private final MemberHost host;
     private final PeerTrust trust;
     private final TcpNetwork network;
     private final MemberManagement management = new MemberManagement();
@@ -103,10 +103,10 @@ public final class EnsembleMember implements AutoCloseable {
         this.incarnation =
                 (environment.wallMillis(id).getAsLong() << INCARNATION_SHIFT) | random.nextInt(1 << INCARNATION_SHIFT);
         this.addresses = new AddressBook(config.addresses(), config.invited());
-        this.supervisor = new MemberSupervisor(config, addresses, this::network, this::directory, this::backupAlert);
+        this.supervisor = new MemberMonitor(config, addresses, this::network, this::directory, this::backupAlert);
         this.directory = EnsembleDirectory.ofOneMember(
                 new DirectoryDisks(config.directory()), config.members().size(), cluster, () -> supervisor.beginsAsNew);
-        this.host = new Host(
+        this.host = new MemberHost(
                 "member-" + id,
                 config.address(),
                 config.common(),
@@ -142,7 +142,7 @@ public final class EnsembleMember implements AutoCloseable {
                 () -> supervisor.bootstrapStatus,
                 random,
                 environment.monotonicNanos(id),
-                host.driving(),
+                host.loopDriver(),
                 environment.heapBytes(id),
                 new MemberCommands(config, supervisor, changes)));
     }
@@ -231,7 +231,7 @@ public final class EnsembleMember implements AutoCloseable {
         checkNotClosed();
         boolean isEmpty = openDirectory();
         addresses.beginWith(config.joinsByItself() ? List.of() : directory.initialIds());
-        OwnName.await(config, this::checkNotClosed, host::nanos);
+        OwnAddressWait.await(config, this::checkNotClosed, host::nanos);
         checkNotClosed();
         try {
             port = network.bind();
@@ -282,7 +282,7 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /** Returns the host that drives this member. */
-    Host host() {
+    MemberHost host() {
         return host;
     }
 

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 record MemberAttributes(
-        MemberOptions config, MemberSupervisor membership, TcpNetwork network, Supplier<Optional<Duration>> backupAge)
+        MemberOptions config, MemberMonitor membership, TcpNetwork network, Supplier<Optional<Duration>> backupAge)
         implements EnsembleMemberMXBean {
 
     private static final MemberStatus.Disk NO_DISK = new MemberStatus.Disk(0, 0, Duration.ZERO, Duration.ZERO);

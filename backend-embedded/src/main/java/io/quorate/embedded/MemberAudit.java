@@ -1,7 +1,7 @@
 package io.quorate.embedded;
 
 import io.quorate.Op;
-import io.quorate.embedded.internal.member.Survivor;
+import io.quorate.embedded.internal.member.QuorumLossRecovery;
 import io.quorate.embedded.internal.zab.MemberChange;
 import io.quorate.embedded.internal.zab.MemberList;
 import io.quorate.recipe.AuditLog;
@@ -60,7 +60,7 @@ final class MemberAudit {
     }
 
     /** Returns the record of a recovery that continues at an index. */
-    static Op.Create ofRecovery(Operator operator, Survivor survivor, long index) {
+    static Op.Create ofRecovery(Operator operator, QuorumLossRecovery survivor, long index) {
         return operator.logOf("recovery")
                 .action("recover", "a new cluster from member " + survivor.id())
                 .replacing("the old cluster, and all its writes after revision " + survivor.highestRevision())

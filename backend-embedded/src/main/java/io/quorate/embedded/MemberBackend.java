@@ -59,7 +59,7 @@ final class MemberBackend implements Backend {
 
     private static MemberBackend read(Path file) {
         try {
-            Settings settings = Settings.ofFile(file);
+            SettingsReader settings = SettingsReader.ofFile(file);
             boolean setsTimeout = settings.has("start.timeout");
             MemberOptions options = MemberProperties.read(settings);
             return new MemberBackend(options, setsTimeout ? options.startTimeout() : QUORUM_TIMEOUT);

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * member. They come from an operator's {@link RemoteMember}, or from an observer that asks to join. The answer to a
  * change is the reason for its failure, or an empty string. Thread-safe.
  */
-record MemberCommands(MemberOptions config, MemberSupervisor supervisor, EnsembleChanges changes)
+record MemberCommands(MemberOptions config, MemberMonitor supervisor, EnsembleChanges changes)
         implements TcpSettings.Commands {
 
     /** Asks for the {@link ViewText} of the ensemble. */

@@ -50,7 +50,7 @@ public final class MemberOptions {
     private final ZooKeeperPortOptions zooKeeperOptions;
 
     private final Optional<BackupSchedule> backups;
-    private final Optional<AddressPattern> pattern;
+    private final Optional<MemberAddressPattern> pattern;
     private final EnsembleOptions common;
 
     private MemberOptions(Builder from) {
@@ -264,7 +264,7 @@ public final class MemberOptions {
      * @throws IOException if a file cannot be read
      */
     public static MemberOptions load(Path file) throws IOException {
-        return MemberProperties.read(Settings.ofFile(file));
+        return MemberProperties.read(SettingsReader.ofFile(file));
     }
 
     /**
@@ -283,16 +283,16 @@ public final class MemberOptions {
      * @throws IOException if a file cannot be read
      */
     public static MemberOptions from(Map<String, String> settings) throws IOException {
-        return MemberProperties.read(Settings.of(settings));
+        return MemberProperties.read(SettingsReader.of(settings));
     }
 
-    Optional<AddressPattern> pattern() {
+    Optional<MemberAddressPattern> pattern() {
         return pattern;
     }
 
     /** Returns the addresses of the members that may become observers by themselves. */
     Map<Integer, PeerAddress> invited() {
-        return pattern.map(AddressPattern::observers).orElse(Map.of());
+        return pattern.map(MemberAddressPattern::observers).orElse(Map.of());
     }
 
     /** Returns whether this member is beyond the pattern's voters, and so asks to be added as an observer. */
@@ -348,7 +348,7 @@ public final class MemberOptions {
         private Optional<String> zooKeeperTlsAddress = Optional.empty();
         private ZooKeeperPortOptions zooKeeperOptions = ZooKeeperPortOptions.defaults();
         private Optional<BackupSchedule> backups = Optional.empty();
-        private Optional<AddressPattern> pattern = Optional.empty();
+        private Optional<MemberAddressPattern> pattern = Optional.empty();
         private final EnsembleOptions.Builder common;
 
         private Builder(
@@ -391,7 +391,7 @@ public final class MemberOptions {
             return this;
         }
 
-        Builder pattern(AddressPattern value) {
+        Builder pattern(MemberAddressPattern value) {
             this.pattern = Optional.of(value);
             return this;
         }

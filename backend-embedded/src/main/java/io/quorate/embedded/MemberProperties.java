@@ -1,7 +1,7 @@
 package io.quorate.embedded;
 
-import static io.quorate.embedded.Settings.MEMBER;
-import static io.quorate.embedded.Settings.PRINCIPAL;
+import static io.quorate.embedded.SettingsReader.MEMBER;
+import static io.quorate.embedded.SettingsReader.PRINCIPAL;
 
 import io.quorate.Bytes;
 import io.quorate.embedded.internal.transport.PeerAddress;
@@ -40,13 +40,13 @@ final class MemberProperties {
     /** A pod waits for its name to resolve. DNS and the JVM may each keep its former address for 30 seconds. */
     private static final Duration START_TIMEOUT_OF_PODS = Duration.ofMinutes(2);
 
-    private final Settings settings;
+    private final SettingsReader settings;
 
-    private MemberProperties(Settings settings) {
+    private MemberProperties(SettingsReader settings) {
         this.settings = settings;
     }
 
-    static MemberOptions read(Settings settings) throws IOException {
+    static MemberOptions read(SettingsReader settings) throws IOException {
         return new MemberProperties(settings).options();
     }
 
@@ -148,7 +148,7 @@ final class MemberProperties {
     // ---- members with one address pattern
 
     private MemberOptions.Builder membersByPattern() throws IOException {
-        AddressPattern pattern = pattern();
+        MemberAddressPattern pattern = pattern();
         int id = idIn(pattern);
         String cluster = settings.optional("cluster").or(pattern::name).orElseGet(() -> settings.required("cluster"));
         Map<Integer, String> members = new TreeMap<>();
@@ -166,14 +166,14 @@ final class MemberProperties {
                 .startTimeout(START_TIMEOUT_OF_PODS);
     }
 
-    private AddressPattern pattern() {
+    private MemberAddressPattern pattern() {
         String text = settings.required("addresses");
         if (!text.matches("[^{}$,]*(\\{ordinal}[^{}$,]*)+")) {
             throw settings.refused(
                     "addresses", "must be one pattern such as orders-{ordinal}.orders:7400, not \"" + text + "\"");
         }
         boolean hasIdentity = settings.has("tls.identity") && !settings.has("key.file");
-        return new AddressPattern(
+        return new MemberAddressPattern(
                 text,
                 (int) settings.number("voters", VOTERS, 1, ZabConfig.MAX_VOTERS),
                 hasIdentity ? Optional.of(settings.required("tls.identity")) : Optional.empty(),
@@ -184,7 +184,7 @@ final class MemberProperties {
                         .orElse(OBSERVER_TIMEOUT));
     }
 
-    private int idIn(AddressPattern pattern) throws IOException {
+    private int idIn(MemberAddressPattern pattern) throws IOException {
         if (settings.has("ordinal")) {
             return 1 + (int) settings.number("ordinal", 0, 0, ZabConfig.MAX_MEMBERS - 1);
         }
@@ -313,7 +313,7 @@ final class MemberProperties {
         String remedy = "; copy that of the other members, or write the first one with: openssl rand -hex 32";
         try {
             OwnerOnly.check(from);
-            if (Files.size(from) <= Settings.MAX_BYTES) {
+            if (Files.size(from) <= SettingsReader.MAX_BYTES) {
                 String digits = PlainText.of(Files.readAllBytes(from)).strip();
                 return new MemberSecurity.SharedKey(Bytes.of(HexFormat.of().parseHex(digits)));
             }

@@ -101,7 +101,7 @@ public record MemberStatus(
                 member.epoch(),
                 member.applied(),
                 member.state().digest(),
-                member.serving().sessions(),
+                member.sessionService().sessions(),
                 StateStatus.of(member),
                 member.diskMetrics().map(Disk::of),
                 Map.of(),

@@ -110,7 +110,7 @@ final class PeerTrust {
         if (!(config.security() instanceof MemberSecurity.MutualTls tls)) {
             return "";
         }
-        Optional<String> shared = config.pattern().flatMap(AddressPattern::sharedIdentity);
+        Optional<String> shared = config.pattern().flatMap(MemberAddressPattern::sharedIdentity);
         if (shared.isPresent()) {
             return shared.get();
         }

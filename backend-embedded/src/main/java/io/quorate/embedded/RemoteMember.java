@@ -7,7 +7,7 @@ import io.quorate.Incubating;
 import io.quorate.embedded.internal.session.Environment;
 import io.quorate.embedded.internal.transport.AddressBook;
 import io.quorate.embedded.internal.transport.BootstrapStatus;
-import io.quorate.embedded.internal.transport.Driving;
+import io.quorate.embedded.internal.transport.LoopDriver;
 import io.quorate.embedded.internal.transport.PeerAddress;
 import io.quorate.embedded.internal.transport.tcp.CommandCalls;
 import io.quorate.embedded.internal.transport.tcp.TcpSettings;
@@ -149,7 +149,7 @@ public final class RemoteMember {
                 () -> BootstrapStatus.UNKNOWN,
                 random,
                 Environment.PLAIN.monotonicNanos(config.id()),
-                Driving.NONE,
+                LoopDriver.NONE,
                 Environment.PLAIN.heapBytes(config.id()),
                 (command, member, caller) -> "this is no member");
     }

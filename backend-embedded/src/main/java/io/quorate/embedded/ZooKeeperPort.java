@@ -53,7 +53,7 @@ public final class ZooKeeperPort implements AutoCloseable {
             MemberOptions config,
             PortSettings settings,
             String wanted,
-            Host host,
+            MemberHost host,
             PeerTrust trust,
             RandomGenerator random) {
         OptionalInt loopback = config.zooKeeperPort();

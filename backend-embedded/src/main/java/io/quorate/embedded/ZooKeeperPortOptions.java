@@ -4,7 +4,7 @@ import static io.quorate.embedded.EnsembleOptions.check;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Incubating;
-import io.quorate.embedded.internal.member.RemovalDelays;
+import io.quorate.embedded.internal.member.NodeRemovalDelays;
 import io.quorate.embedded.internal.zookeeper.PortAccess;
 import io.quorate.embedded.internal.zookeeper.PortSettings;
 import io.quorate.internal.Durations;
@@ -147,8 +147,8 @@ public final class ZooKeeperPortOptions {
         return unusedContainerLifetime;
     }
 
-    RemovalDelays removalDelays() {
-        return new RemovalDelays(containerRemovalDelay, ttlRemovalDelay, unusedContainerLifetime);
+    NodeRemovalDelays removalDelays() {
+        return new NodeRemovalDelays(containerRemovalDelay, ttlRemovalDelay, unusedContainerLifetime);
     }
 
     /** Returns the options in the form that the port's classes read. */
@@ -177,9 +177,9 @@ public final class ZooKeeperPortOptions {
         private Set<String> trustedSubjects = Set.of();
         private Optional<String> superSubject = Optional.empty();
         private Optional<String> superDigest = Optional.empty();
-        private Duration containerRemovalDelay = RemovalDelays.DEFAULT.container();
-        private Duration ttlRemovalDelay = RemovalDelays.DEFAULT.ttl();
-        private Duration unusedContainerLifetime = RemovalDelays.DEFAULT.unusedContainer();
+        private Duration containerRemovalDelay = NodeRemovalDelays.DEFAULT.container();
+        private Duration ttlRemovalDelay = NodeRemovalDelays.DEFAULT.ttl();
+        private Duration unusedContainerLifetime = NodeRemovalDelays.DEFAULT.unusedContainer();
 
         private Builder() {}
 

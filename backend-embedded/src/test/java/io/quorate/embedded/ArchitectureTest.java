@@ -22,7 +22,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "org.slf4j..",
             "org.jspecify.annotations");
     private static final Set<String> CLOCK_READERS = Set.of(
-            "io.quorate.embedded.Host",
+            "io.quorate.embedded.MemberHost",
             "io.quorate.embedded.internal.session.Environment",
             "io.quorate.embedded.ClusterRecovery");
     private static final Set<String> THREAD_OWNERS = Set.of(
@@ -44,9 +44,9 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.quorate.embedded.internal.member.EnsembleLoop",
                 "io.quorate.embedded.internal.session.SharedEventLoop",
                 // These poll or retry real threads, name servers and sockets.
-                "io.quorate.embedded.Host",
-                "io.quorate.embedded.OwnName",
-                "io.quorate.embedded.internal.transport.tcp.AddressChecks",
+                "io.quorate.embedded.MemberHost",
+                "io.quorate.embedded.OwnAddressWait",
+                "io.quorate.embedded.internal.transport.tcp.AddressProbes",
                 "io.quorate.embedded.internal.transport.tcp.ClusterStart",
                 "io.quorate.embedded.internal.transport.tcp.TcpNetwork",
                 "io.quorate.embedded.internal.zookeeper.PortServer");

@@ -37,7 +37,7 @@ final class AutomaticObserversTest {
                 .build();
         return new AutomaticObservers(
                 options,
-                new AddressPattern(
+                new MemberAddressPattern(
                         "m-{ordinal}:1",
                         voters,
                         Optional.empty(),
@@ -45,7 +45,7 @@ final class AutomaticObserversTest {
     }
 
     private void checks(int id, int count) {
-        for (int i = 0; i < count * Host.TICKS_PER_ELECTION; i++) {
+        for (int i = 0; i < count * MemberHost.TICKS_PER_ELECTION; i++) {
             observers.computeIfAbsent(id, self -> create(self, 1)).tick(ensemble.member(id), () -> requests++);
             ensemble.tick();
         }

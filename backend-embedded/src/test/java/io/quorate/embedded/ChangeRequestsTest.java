@@ -46,7 +46,7 @@ final class ChangeRequestsTest {
     }
 
     private void rounds(int count) {
-        for (int i = 0; i < count * Host.TICKS_PER_ELECTION; i++) {
+        for (int i = 0; i < count * MemberHost.TICKS_PER_ELECTION; i++) {
             requests.update(member);
             ensemble.tick();
             eventLoops.runNext();

@@ -136,7 +136,7 @@ class EmbeddedEnsembleTest {
     }
 
     private static void refuseThreadOnce(EmbeddedEnsemble of) throws ReflectiveOperationException {
-        EnsembleLoop loop = (EnsembleLoop) field(Host.class, "loop").get(of.host());
+        EnsembleLoop loop = (EnsembleLoop) field(MemberHost.class, "loop").get(of.host());
         field(EnsembleLoop.class, "thread").set(loop, new RefusingThreads("", 1).newThread(loop));
     }
 

@@ -149,7 +149,7 @@ final class EmbeddedFixture extends RealTimeFixture {
     public void expire(Session session) {
         long id = session.id().value();
         ensemble.host().onLoop(() -> {
-            ensemble.host().members().forEach(member -> member.serving().expire(id));
+            ensemble.host().members().forEach(member -> member.sessionService().expire(id));
             return true;
         });
         eventually(
@@ -236,7 +236,7 @@ final class EmbeddedFixture extends RealTimeFixture {
             List<SessionView> sessions = newest.state().sessions();
             int entries = sessions.stream().mapToInt(SessionView::ephemerals).sum();
             int watches = ensemble.host().members().stream()
-                    .mapToInt(member -> member.serving().watches().size())
+                    .mapToInt(member -> member.sessionService().watches().size())
                     .sum();
             return new ServiceState(sessions.size(), entries, watches);
         });

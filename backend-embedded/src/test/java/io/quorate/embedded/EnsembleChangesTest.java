@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.embedded.internal.member.DirectoryDisks;
-import io.quorate.embedded.internal.member.Survivor;
+import io.quorate.embedded.internal.member.QuorumLossRecovery;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +62,7 @@ final class EnsembleChangesTest {
         member.removeMember(9, LIMIT);
         trio.stop(1);
 
-        try (Survivor stored = Survivor.open(new DirectoryDisks(trio.directory(1)), () -> 0)) {
+        try (QuorumLossRecovery stored = QuorumLossRecovery.open(new DirectoryDisks(trio.directory(1)), () -> 0)) {
             assertThat(stored.members().text())
                     .isEqualTo("1 VOTER  \n63 OBSERVER " + trio.address(2) + " \n9 BANNED\n");
         }

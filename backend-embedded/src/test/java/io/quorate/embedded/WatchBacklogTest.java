@@ -237,7 +237,11 @@ final class WatchBacklogTest {
 
     private int registered() {
         return ensemble.host()
-                .onLoop(() ->
-                        ensemble.host().members().get(0).serving().watches().size());
+                .onLoop(() -> ensemble.host()
+                        .members()
+                        .get(0)
+                        .sessionService()
+                        .watches()
+                        .size());
     }
 }

@@ -90,9 +90,9 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
     }
 
     private void changed() {
-        standby.look();
+        standby.checkSchedule();
         if (term != null) {
-            term.look();
+            term.checkSchedule();
         }
         if (job.context().hasListener() && !isClosed()) {
             job.entry().seen().record().ifPresent(this::reportDueTime);

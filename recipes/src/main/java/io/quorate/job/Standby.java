@@ -57,7 +57,7 @@ final class Standby {
     }
 
     /** Called when the entry has changed, a term has ended, or a due time may have come. */
-    void look() {
+    void checkSchedule() {
         Optional<JobRecord> record = job.entry().seen().record().filter(JobRecord::hasBegun);
         if (record.isEmpty() || isClosed) {
             return;
@@ -66,7 +66,7 @@ final class Standby {
             Instant now = job.now();
             noteAdvances(now);
             if (!isBusy && !isLeading.getAsBoolean()) {
-                look(record.get(), now);
+                checkSchedule(record.get(), now);
             }
             isFailing = false;
         } catch (Throwable e) {
@@ -75,12 +75,12 @@ final class Standby {
             }
             isFailing = true;
             if (!isBusy) {
-                timer.set(RETRY_DELAY, this::look);
+                timer.set(RETRY_DELAY, this::checkSchedule);
             }
         }
     }
 
-    private void look(JobRecord record, Instant now) {
+    private void checkSchedule(JobRecord record, Instant now) {
         timer.cancel();
         if (!amended(record).equals(record)) {
             isBusy = true;
@@ -89,7 +89,7 @@ final class Standby {
                     .whenComplete((done, failure) ->
                             job.serialExecutor().execute(() -> resumeAfter(failure == null ? PAUSE : RETRY_DELAY)));
         } else if (job.dueTimes().hasOtherSchedule(record, now)) {
-            timer.set(Job.waitFor(job.schedule().after(now), now), this::look);
+            timer.set(Job.waitFor(job.schedule().after(now), now), this::checkSchedule);
         }
     }
 
@@ -106,7 +106,7 @@ final class Standby {
         if (!isClosed) {
             timer.set(delay, () -> {
                 isBusy = false;
-                look();
+                checkSchedule();
             });
         }
     }

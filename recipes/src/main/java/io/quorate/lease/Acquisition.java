@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 
 /**
  * One attempt to acquire a lease, from the request to the grant. It gets a session, appends a ticket (an entry of that
- * session) to each queue, and waits until all are granted. Each granted ticket is an {@link Ownership}. Any thread may
- * call its methods, which pass the work on the queues to the session's event loop.
+ * session) to each queue, and waits until all are granted. Each grant is a {@link GrantedTicket}. Any thread may call
+ * its methods, which pass the work on the queues to the session's event loop.
  *
  * <p>The user may complete the future of {@link #begin()} at any time, for example by cancelling it or with a timeout.
  * The attempt then removes its tickets from the backend, and releases a grant that comes too late.
@@ -59,7 +59,7 @@ final class Acquisition<T> {
     private final boolean isTry;
     private final Executor completion;
     private final Observer observer;
-    private final Function<Optional<List<Ownership>>, T> toResult;
+    private final Function<Optional<List<GrantedTicket>>, T> toResult;
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private volatile @Nullable SessionAttempt sessionAttempt;
 
@@ -95,7 +95,7 @@ final class Acquisition<T> {
             boolean isTry,
             Executor completion,
             Observer observer,
-            Function<Optional<List<Ownership>>, T> toResult) {
+            Function<Optional<List<GrantedTicket>>, T> toResult) {
         this.context = context;
         this.spec = spec;
         this.isTry = isTry;
@@ -275,7 +275,7 @@ final class Acquisition<T> {
          */
         private final class Part extends Waiter {
 
-            private @Nullable Ownership ownership;
+            private @Nullable GrantedTicket ownership;
 
             Part(Key queue) {
                 super(queue, spec.rule());
@@ -297,8 +297,8 @@ final class Acquisition<T> {
             }
 
             @Override
-            Ownership own(Ticket granted) {
-                Ownership created = new Ownership(
+            GrantedTicket own(Ticket granted) {
+                GrantedTicket created = new GrantedTicket(
                         spec.description(),
                         queues.session(),
                         granted,
@@ -311,20 +311,20 @@ final class Acquisition<T> {
             }
 
             @Override
-            void granted(Ownership granted) {
+            void granted(GrantedTicket granted) {
                 ownership = granted;
                 if (over) {
                     release();
                     return;
                 }
-                List<Ownership> all = grantedSoFar();
+                List<GrantedTicket> all = grantedSoFar();
                 if (all.size() == parts.size()) {
                     allGranted(all);
                 }
             }
 
             void release() {
-                Ownership granted = ownership;
+                GrantedTicket granted = ownership;
                 if (granted != null) {
                     removal = granted.closeAsync();
                 }
@@ -345,7 +345,7 @@ final class Acquisition<T> {
             }
         }
 
-        private void waitsBehind(Ownership own, Thread thread) {
+        private void waitsBehind(GrantedTicket own, Thread thread) {
             isBehindOwnLease = true;
             if (isTry) {
                 return;
@@ -355,7 +355,7 @@ final class Acquisition<T> {
             result.whenComplete((value, failure) -> timer.close());
         }
 
-        private void warnOfOwnLease(Ownership own, Thread thread) {
+        private void warnOfOwnLease(GrantedTicket own, Thread thread) {
             if (!over && own.keepsTicket() && !own.hasWarned) {
                 own.hasWarned = true;
                 log.warn(
@@ -403,8 +403,8 @@ final class Acquisition<T> {
         }
 
         /** Returns the ownerships in the order of the queues. */
-        private List<Ownership> grantedSoFar() {
-            List<Ownership> granted = new ArrayList<>(parts.size());
+        private List<GrantedTicket> grantedSoFar() {
+            List<GrantedTicket> granted = new ArrayList<>(parts.size());
             for (Part part : parts) {
                 if (part.ownership != null) {
                     granted.add(part.ownership);
@@ -413,7 +413,7 @@ final class Acquisition<T> {
             return granted;
         }
 
-        private void allGranted(List<Ownership> all) {
+        private void allGranted(List<GrantedTicket> all) {
             if (areHeld(all)) {
                 over = true;
                 held.set(true);
@@ -450,7 +450,7 @@ final class Acquisition<T> {
         }
 
         private void warnUnlessVacatedSoon(Ticket ticket) {
-            CompletableFuture<Void> vacated = Ownership.whenVacated(grantedSoFar());
+            CompletableFuture<Void> vacated = GrantedTicket.whenVacated(grantedSoFar());
             if (!vacated.isDone()) {
                 Subscription timer = context.schedule(
                         OPEN_LEASE_WARNING,
@@ -497,16 +497,16 @@ final class Acquisition<T> {
      * Completes the result with a grant, or releases the grant: one that cannot be delivered would keep all others
      * waiting.
      */
-    private void complete(List<Ownership> all) {
+    private void complete(List<GrantedTicket> all) {
         CallbackExecutor.deliver(
                 completion, spec.description(), () -> deliver(all), refusal -> releaseAndFail(all, refusal));
     }
 
-    private void deliver(List<Ownership> all) {
+    private void deliver(List<GrantedTicket> all) {
         try {
             if (!areHeld(all)) {
                 // The lease was lost before its delivery. Acquire again instead of returning a lost lease.
-                all.forEach(Ownership::closeAsync);
+                all.forEach(GrantedTicket::closeAsync);
                 attempt();
                 return;
             }
@@ -516,29 +516,29 @@ final class Acquisition<T> {
             delivered = true;
             if (!result.complete(grant)) {
                 // The caller gave up, or a try returned empty, just before the grant.
-                all.forEach(Ownership::closeAsync);
+                all.forEach(GrantedTicket::closeAsync);
             }
         } catch (Throwable e) {
             releaseAndFail(all, Failures.of(e));
         }
     }
 
-    private void keepClientOpen(List<Ownership> all) {
+    private void keepClientOpen(List<GrantedTicket> all) {
         Thread thread = caller;
         if (thread != null) {
-            Subscription open =
-                    RunningTasks.of(context).addLease(all.get(0), thread, () -> all.forEach(Ownership::clientCloses));
-            Ownership.whenVacated(all).thenRun(open::close);
+            Subscription open = RunningTasks.of(context)
+                    .addLease(all.get(0), thread, () -> all.forEach(GrantedTicket::clientCloses));
+            GrantedTicket.whenVacated(all).thenRun(open::close);
         }
     }
 
     /** Frees the lock of a holder that closes its lease only if it is held, as users of Curator often do. */
-    private void releaseAfterSeenLoss(List<Ownership> all) {
+    private void releaseAfterSeenLoss(List<GrantedTicket> all) {
         if (isLossSeen) {
             return;
         }
         isLossSeen = true;
-        CompletableFuture<Void> vacated = Ownership.whenVacated(all);
+        CompletableFuture<Void> vacated = GrantedTicket.whenVacated(all);
         if (!vacated.isDone()) {
             Subscription timer = context.schedule(RELEASE_AFTER_SEEN_LOSS, () -> {
                 log.warn(
@@ -547,14 +547,14 @@ final class Acquisition<T> {
                         spec.description(),
                         all.get(0).token(),
                         Durations.format(RELEASE_AFTER_SEEN_LOSS));
-                all.forEach(Ownership::closeAsync);
+                all.forEach(GrantedTicket::closeAsync);
             });
             vacated.thenRun(timer::close);
         }
     }
 
-    private static boolean areHeld(List<Ownership> all) {
-        for (Ownership each : all) {
+    private static boolean areHeld(List<GrantedTicket> all) {
+        for (GrantedTicket each : all) {
             if (!each.isProven()) {
                 return false;
             }
@@ -563,8 +563,8 @@ final class Acquisition<T> {
     }
 
     /** Releases a grant, and fails after that: a caller that tries again at once must not find its own ticket ahead. */
-    private void releaseAndFail(List<Ownership> all, QuorateException cause) {
-        all.forEach(Ownership::closeAsync);
+    private void releaseAndFail(List<GrantedTicket> all, QuorateException cause) {
+        all.forEach(GrantedTicket::closeAsync);
         result.completeExceptionally(cause);
     }
 

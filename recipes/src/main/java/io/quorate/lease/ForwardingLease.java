@@ -92,7 +92,7 @@ public abstract class ForwardingLease implements Lease {
     /** Checks {@link #ensureHeld()} and {@link #remaining()} of this lease, so that a subclass need not override it. */
     @Override
     public final void ensureHeld(Duration atLeast) {
-        Ownership.ensureHeld(this, description, atLeast);
+        GrantedTicket.ensureHeld(this, description, atLeast);
     }
 
     /** Returns the description with the token and the state. */

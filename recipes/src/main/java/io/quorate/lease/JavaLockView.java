@@ -72,7 +72,7 @@ final class JavaLockView implements Lock {
                 lease.ensureHeld();
             }
         }
-        Hold reader = mode == Mode.EXCLUSIVE ? holds.onlyReading(queue) : null;
+        ReentrantLease reader = mode == Mode.EXCLUSIVE ? holds.onlyReading(queue) : null;
         if (reader != null) {
             // If the downgrade fails, the ticket stays exclusive. Other readers then wait longer, which is safe.
             TicketNote note = TicketNote.ownedBy(context.sessionOptions().ownerName());

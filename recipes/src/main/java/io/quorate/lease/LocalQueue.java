@@ -63,7 +63,7 @@ final class LocalQueue implements QueueTracker.Listener {
     private final NavigableMap<Long, Waiter> waiting = new TreeMap<>();
 
     /** The leases of granted tickets. One that has ended stays until its ticket has left the queue. */
-    private final Map<QueueEntry, Ownership> owned = new LinkedHashMap<>();
+    private final Map<QueueEntry, GrantedTicket> owned = new LinkedHashMap<>();
 
     /** The waiters that do not know yet whether they have to wait. */
     private final Queue<Waiter> unnotified = new ArrayDeque<>();
@@ -175,7 +175,7 @@ final class LocalQueue implements QueueTracker.Listener {
     }
 
     /** Returns a lease that a thread has acquired here, and that still keeps its ticket. */
-    Optional<Ownership> acquiredBy(Thread thread) {
+    Optional<GrantedTicket> acquiredBy(Thread thread) {
         return owned.values().stream()
                 .filter(ownership -> thread.equals(ownership.acquirer) && ownership.keepsTicket())
                 .findFirst();
@@ -219,9 +219,9 @@ final class LocalQueue implements QueueTracker.Listener {
             waiting.values().forEach(each -> each.seen = false);
             // The watches show after the reconnection whether the tickets still exist.
             tracker.watchOwn();
-            List.copyOf(owned.values()).forEach(Ownership::suspended);
+            List.copyOf(owned.values()).forEach(GrantedTicket::suspended);
         } else if (state.isTerminal()) {
-            LossCause cause = Ownership.lossBy(state);
+            LossCause cause = GrantedTicket.lossBy(state);
             List.copyOf(owned.values()).forEach(ownership -> ownership.lose(cause));
             owned.clear();
             QuorateException ending = end;
@@ -234,7 +234,7 @@ final class LocalQueue implements QueueTracker.Listener {
     @Override
     public void ownSeen(Ticket ticket) {
         watchesBeforeGrant = false;
-        Ownership ownership = owned.get(ticket.place());
+        GrantedTicket ownership = owned.get(ticket.place());
         if (ownership != null) {
             ownership.verified();
         }
@@ -247,10 +247,10 @@ final class LocalQueue implements QueueTracker.Listener {
 
     @Override
     public void ownLeft(List<Ticket> tickets) {
-        List<Ownership> lost = new ArrayList<>();
+        List<GrantedTicket> lost = new ArrayList<>();
         List<Waiter> removed = new ArrayList<>();
         for (Ticket ticket : tickets) {
-            Ownership ownership = owned.remove(ticket.place());
+            GrantedTicket ownership = owned.remove(ticket.place());
             if (ownership != null) {
                 lost.add(ownership);
             }
@@ -283,7 +283,7 @@ final class LocalQueue implements QueueTracker.Listener {
             return;
         }
         watchesBeforeGrant = true;
-        Ownership ownership = owned.get(ticket.place());
+        GrantedTicket ownership = owned.get(ticket.place());
         if (ownership != null) {
             ownership.lose(LossCause.WATCH_FAILED);
         }
@@ -499,7 +499,7 @@ final class LocalQueue implements QueueTracker.Listener {
         if (!next.end()) {
             return;
         }
-        Ownership ownership = next.own(next.ticket());
+        GrantedTicket ownership = next.own(next.ticket());
         QueueEntry entry = next.ticket().place();
         owned.put(entry, ownership);
         // The argument says that a ticket is held, which shortens the delay until the session watches its own tickets.

@@ -31,7 +31,7 @@ final class MultiLease extends ForwardingLease implements LockLease {
 
     @Override
     CompletableFuture<Void> whenDelegatesAreVacated() {
-        return Ownership.whenVacated(parts);
+        return GrantedTicket.whenVacated(parts);
     }
 
     @Override

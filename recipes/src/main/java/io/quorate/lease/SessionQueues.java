@@ -63,7 +63,7 @@ final class SessionQueues {
     }
 
     /** Returns a lease that a thread has acquired in a queue, and that still keeps its ticket. */
-    Optional<Ownership> acquiredBy(Thread thread, Key queue) {
+    Optional<GrantedTicket> acquiredBy(Thread thread, Key queue) {
         return Optional.ofNullable(locals.get(queue)).flatMap(local -> local.acquiredBy(thread));
     }
 

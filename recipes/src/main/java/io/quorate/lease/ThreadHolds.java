@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * {@code call}, the {@link JavaLockView} and Spring's {@code @Locked}. A lease from {@code acquire} is not in it,
  * because it may move to another thread.
  *
- * <p>The methods concern the calling thread. Any thread may close a {@link Hold}, which removes it.
+ * <p>The methods concern the calling thread. Any thread may close a {@link ReentrantLease}, which removes it.
  */
 final class ThreadHolds {
 
     private record Owner(Thread thread, Key queue) {}
 
     /** The open holds of each thread on each lock, the innermost first. They share one ticket. */
-    private final Map<Owner, Deque<Hold>> holds = new ConcurrentHashMap<>();
+    private final Map<Owner, Deque<ReentrantLease>> holds = new ConcurrentHashMap<>();
 
     /** The leases for which {@code unlock} has yet to be called on each side of a lock, the innermost first. */
     private final Map<Mode, Map<Owner, Deque<LockLease>>> javaLocks =
@@ -44,10 +44,10 @@ final class ThreadHolds {
      * @throws io.quorate.OwnershipLostException if this thread has lost one of the locks
      * @throws IllegalStateException if it asks for writing where it only reads
      */
-    Map<Key, Hold> outer(TicketSpec spec) {
-        Map<Key, Hold> found = new HashMap<>();
+    Map<Key, ReentrantLease> outer(TicketSpec spec) {
+        Map<Key, ReentrantLease> found = new HashMap<>();
         for (Key queue : spec.queues()) {
-            Hold outer = innermost(holds, queue);
+            ReentrantLease outer = innermost(holds, queue);
             if (outer != null) {
                 outer.ensureHeld();
                 refuseUpgrade(spec, outer);
@@ -64,7 +64,7 @@ final class ThreadHolds {
     /** Throws if this thread would wait for a lease that only it can make available. */
     void refuseEndlessWait(TicketSpec spec) {
         for (Key queue : spec.queues()) {
-            Hold outer = innermost(holds, queue);
+            ReentrantLease outer = innermost(holds, queue);
             if (outer != null && outer.keepsTicket()) {
                 refuseUpgrade(spec, outer);
                 if (outer.isTicketExclusive()) {
@@ -75,7 +75,7 @@ final class ThreadHolds {
         }
     }
 
-    private static void refuseUpgrade(TicketSpec spec, Hold outer) {
+    private static void refuseUpgrade(TicketSpec spec, ReentrantLease outer) {
         if (spec.mode() == Mode.EXCLUSIVE && !outer.isTicketExclusive()) {
             throw new IllegalStateException(printable("this thread holds " + outer.description()
                     + " for reading, so it would wait for ever to write; release it first, and then read again"));
@@ -88,15 +88,15 @@ final class ThreadHolds {
      * @param outer the result of {@link #outer}
      * @param granted the new leases of the other queues, in their order
      */
-    List<Hold> add(TicketSpec spec, Map<Key, Hold> outer, List<Ownership> granted) {
-        List<Hold> added = new ArrayList<>(spec.queues().size());
-        Iterator<Ownership> next = granted.iterator();
+    List<ReentrantLease> add(TicketSpec spec, Map<Key, ReentrantLease> outer, List<GrantedTicket> granted) {
+        List<ReentrantLease> added = new ArrayList<>(spec.queues().size());
+        Iterator<GrantedTicket> next = granted.iterator();
         for (Key queue : spec.queues()) {
             Owner owner = new Owner(Thread.currentThread(), queue);
-            Hold shared = outer.get(queue);
-            Hold hold = shared != null
+            ReentrantLease shared = outer.get(queue);
+            ReentrantLease hold = shared != null
                     ? shared.nested(spec.mode())
-                    : new Hold(next.next(), spec.mode(), ended -> remove(holds, owner, ended));
+                    : new ReentrantLease(next.next(), spec.mode(), ended -> remove(holds, owner, ended));
             push(holds, owner, hold);
             added.add(hold);
         }
@@ -125,8 +125,8 @@ final class ThreadHolds {
 
     /** Returns a hold of this thread if all its holds on a lock are for reading; otherwise null. */
     @Nullable
-    Hold onlyReading(Key queue) {
-        Hold hold = innermost(holds, queue);
+    ReentrantLease onlyReading(Key queue) {
+        ReentrantLease hold = innermost(holds, queue);
         return hold == null || hold.isTicketExclusive() ? null : hold;
     }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * {@link WaitQueue#wrapping} and {@link ForwardingLease}. Safe for use by many threads.
  */
 @ForAuthors
-public sealed interface TicketLease extends LockLease permits Ownership, Hold {
+public sealed interface TicketLease extends LockLease permits GrantedTicket, ReentrantLease {
 
     /** Returns the session that owns the ticket. */
     Session session();

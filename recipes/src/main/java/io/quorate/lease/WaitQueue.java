@@ -57,7 +57,7 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
     //   SessionQueues    requests the ticket
     //   LocalQueue       evaluates the rule, and grants the ticket once that is safe
     //   QueueTracker     follows the tickets ahead by watches
-    //   Ownership        is the lease
+    //   GrantedTicket    is the lease
 
     private final RecipeContext context;
     private final TicketSpec spec;

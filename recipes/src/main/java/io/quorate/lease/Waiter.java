@@ -43,10 +43,10 @@ abstract class Waiter {
     abstract void hasToWait();
 
     /** Creates the lease for the ticket, which is being granted. */
-    abstract Ownership own(Ticket granted);
+    abstract GrantedTicket own(Ticket granted);
 
     /** Called when the ticket is granted. The waiter must release the lease. */
-    abstract void granted(Ownership ownership);
+    abstract void granted(GrantedTicket ownership);
 
     /** Called when another client or an operator has deleted the ticket. This client can take another one. */
     abstract void removed();

@@ -31,7 +31,7 @@ public interface Projection<T> {
      * @param projections creates the projection of one recipe from its key
      */
     static <T> Projection<SortedMap<String, T>> byName(Key root, Function<Key, Projection<T>> projections) {
-        return new NamedProjection<>(root, projections);
+        return new ProjectionByName<>(root, projections);
     }
 
     /** Returns a projection to the entries themselves. It copies the map for each change. */

@@ -1,7 +1,7 @@
 package io.quorate.embedded.sim;
 
 import io.quorate.embedded.internal.zab.LogRecord;
-import io.quorate.embedded.internal.zab.Roster;
+import io.quorate.embedded.internal.zab.MembershipState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -11,11 +11,11 @@ import java.util.TreeMap;
 final class CommittedHistory {
 
     private final List<LogRecord> records = new ArrayList<>();
-    private Roster roster = Roster.EMPTY;
+    private MembershipState roster = MembershipState.EMPTY;
     private final NavigableMap<Long, Long> lastByEpoch = new TreeMap<>();
 
     /** Returns the disks that count according to the committed records. */
-    Roster roster() {
+    MembershipState roster() {
         return roster;
     }
 
@@ -48,8 +48,8 @@ final class CommittedHistory {
     }
 
     /** Returns the disks that counted at an index. */
-    Roster rosterAt(long index) {
-        Roster at = Roster.EMPTY;
+    MembershipState rosterAt(long index) {
+        MembershipState at = MembershipState.EMPTY;
         for (LogRecord record : records.subList(0, (int) index)) {
             at = at.after(record);
         }

@@ -7,12 +7,12 @@ import java.util.List;
 enum EngineBug {
     /** A member learns of a lost connection before it installs the snapshot that came over it. */
     DISCONNECT_OVERTAKES_MESSAGES(
-            "member/Links.java",
+            "member/PeerLinks.java",
             "protocol.stepAll();",
             "if (arrival instanceof Transport.Arrival.Received) { protocol.stepAll(); }"),
     /** A member that has sent its sessions away still completes the opening of a new one. */
     DRAINED_MEMBER_OPENS_A_SESSION(
-            "member/Serving.java", "controls.clear(); changes.clear(); controlsAt.clear();", "changes.clear();"),
+            "member/SessionService.java", "controls.clear(); changes.clear(); controlsAt.clear();", "changes.clear();"),
     /** The leader confirms the renewal of a session whose end it has proposed. */
     ENDING_SESSION_IS_RENEWED("member/LeaderDuties.java", "expiry.isGone(session, member.applied())", "false"),
     /** A watch loses a key that one transaction deletes and creates again. */

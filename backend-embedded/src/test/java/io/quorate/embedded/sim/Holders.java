@@ -1,7 +1,7 @@
 package io.quorate.embedded.sim;
 
 import io.quorate.embedded.internal.zab.LogRecord;
-import io.quorate.embedded.internal.zab.Roster;
+import io.quorate.embedded.internal.zab.MembershipState;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -52,14 +52,14 @@ final class Holders {
         if (!membersChanged) {
             return initialVoters;
         }
-        Roster roster = committed.rosterAt(node.disk().base().index());
+        MembershipState roster = committed.rosterAt(node.disk().base().index());
         for (LogRecord record : node.disk().records()) {
             roster = roster.after(record);
         }
         return voters(roster);
     }
 
-    private Set<Integer> voters(Roster roster) {
+    private Set<Integer> voters(MembershipState roster) {
         return roster.members(initial).voters();
     }
 

@@ -1,6 +1,6 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.embedded.internal.zab.Admission;
+import io.quorate.embedded.internal.zab.AdmissionRecord;
 import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.LogRecord;
 import io.quorate.embedded.internal.zab.Message;
@@ -277,7 +277,7 @@ abstract class ObservedEnsemble<N extends ObservedMember> {
     final void proposed(N leader, List<LogRecord> records) {
         for (int i = 0; i < records.size(); i++) {
             if (records.get(i).type() == RecordType.ADMISSION) {
-                Admission admission = Admission.of(records.get(i).payload());
+                AdmissionRecord admission = AdmissionRecord.of(records.get(i).payload());
                 admissions.put(admission.member(), admission.disk());
             } else if (records.get(i).type() == RecordType.MEMBERS) {
                 holders.membersChanged();

@@ -66,7 +66,7 @@ enum SourceBug {
     SNAPSHOT_LACKS_ITS_FIRST_PARTS(
             Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "if (snapshot.equals(discarded)) {", "if (false) {"),
     /** The protocol believes that the log has records which a snapshot has replaced. */
-    OUTLINE_IS_NOT_COMPACTED(Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "outline.compacted(point, base);", ""),
+    OUTLINE_IS_NOT_COMPACTED(Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "summary.compacted(point, base);", ""),
     /** The second newest snapshot is deleted, although it is needed if the newest one is damaged. */
     SECOND_SNAPSHOT_IS_DELETED(
             Check.CRASHES_OF_A_BUSY_STORAGE,
@@ -84,7 +84,8 @@ enum SourceBug {
             Check.CRASHES_OF_A_BUSY_STORAGE,
             "log/MemberStorage.java",
             "snapshots.put(writer); snapshots.noteVerified(snapshot); log.restartAfter(snapshot);",
-            "snapshots.put(writer); metaStore.write(meta().withLog(snapshot.lastIndex(), UnfinishedChange.NOTHING));"
+            "snapshots.put(writer);"
+                    + " metaStore.write(meta().withLog(snapshot.lastIndex(), UnfinishedFileChange.NOTHING));"
                     + " snapshots.noteVerified(snapshot); log.restartAfter(snapshot);"),
     /** A record whose quorum needs an admitted member waits for the next write. */
     ADMISSION_COMMITS_NOTHING(
@@ -136,8 +137,8 @@ enum SourceBug {
     TRUNCATION_IS_NOT_ANNOUNCED(
             Check.SCENARIOS,
             Source.STORAGE,
-            "write(meta().withLog(index, new UnfinishedChange(UnfinishedChange.Kind.TRUNCATION, index)));",
-            "write(meta().withLog(Math.min(index, meta().mark()), UnfinishedChange.NOTHING));"),
+            "write(meta().withLog(index, new UnfinishedFileChange(UnfinishedFileChange.Kind.TRUNCATION, index)));",
+            "write(meta().withLog(Math.min(index, meta().mark()), UnfinishedFileChange.NOTHING));"),
     /** A truncation removes records that a snapshot contains. */
     TRUNCATION_GOES_BELOW_A_SNAPSHOT(
             Check.SCENARIOS, Source.STORAGE, "if (index < snapshots.newestIndex()) {", "if (false) {"),
@@ -216,7 +217,8 @@ enum SourceBug {
     /** The leader accepts a write without starting the timeout again. */
     WRITE_IS_NO_SIGN_OF_LIFE(Check.LEADERSHIP, "member/LeaderDuties.java", "heardOf(operation.session());", ""),
     /** The leader expires a session whose write it has just queued. */
-    TICK_IGNORES_NEW_WRITES(Check.LEADERSHIP, "member/LeaderDuties.java", "noteHeard(); expiry.look(", "expiry.look("),
+    TICK_IGNORES_NEW_WRITES(
+            Check.LEADERSHIP, "member/LeaderDuties.java", "noteHeard(); expiry.expireSilent(", "expiry.expireSilent("),
     /** A write is proposed ahead of the expiry of its session. */
     WRITE_OVERTAKES_EXPIRY(
             Check.LEADERSHIP,
@@ -499,7 +501,7 @@ enum SourceBug {
         SCENARIOS("internal.log.ScenarioTest"),
         HISTORIES("internal.tree.RandomHistoryTest"),
         DIGEST("internal.tree.DigestTest"),
-        ADMISSION("internal.zab.AdmissionTest"),
+        ADMISSION("internal.zab.AdmissionRecordTest"),
         MEMBERS("internal.zab.MemberListTest"),
         ELECTION("internal.zab.FastLeaderElectionPaperTest"),
         PROTOCOL("internal.zab.ZabPaperTest"),

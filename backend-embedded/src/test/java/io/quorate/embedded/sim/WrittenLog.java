@@ -2,8 +2,8 @@ package io.quorate.embedded.sim;
 
 import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.LogRecord;
+import io.quorate.embedded.internal.zab.MembershipState;
 import io.quorate.embedded.internal.zab.RecordType;
-import io.quorate.embedded.internal.zab.Roster;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +28,8 @@ final class WrittenLog {
     }
 
     /** Returns the members and disks that count before a record, given those that count at the base. */
-    Roster rosterBefore(long index, Roster atBase) {
-        Roster roster = atBase;
+    MembershipState rosterBefore(long index, MembershipState atBase) {
+        MembershipState roster = atBase;
         for (LogRecord record : records) {
             roster = record.index() < index ? roster.after(record) : roster;
         }

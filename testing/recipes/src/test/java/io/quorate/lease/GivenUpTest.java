@@ -71,7 +71,7 @@ final class GivenUpTest {
     }
 
     private <T> Acquisition<T> acquisition(
-            GrantRule rule, boolean onlyAtOnce, Function<Optional<List<Ownership>>, T> toResult) {
+            GrantRule rule, boolean onlyAtOnce, Function<Optional<List<GrantedTicket>>, T> toResult) {
         TicketSpec claim = new TicketSpec(
                 "orders",
                 "a lock",
@@ -159,7 +159,7 @@ final class GivenUpTest {
 
     @Test
     void callbacksOfALeaseThatAreClosedAreForgotten() {
-        Ownership[] lease = new Ownership[1];
+        GrantedTicket[] lease = new GrantedTicket[1];
         acquisition(
                         GrantRule.FIRST_ONLY,
                         false,

@@ -21,7 +21,7 @@ final class MultiLeaseTest {
 
     private final ScriptedSession session = new ScriptedSession();
     private final List<Runnable> callbacks = new ArrayList<>();
-    private final Ownership second = owned(SECOND);
+    private final GrantedTicket second = owned(SECOND);
     private final MultiLease lease = new MultiLease(
             TestContext.on(
                     new OneSession(session, () -> CompletableFuture.completedFuture(session)),
@@ -83,9 +83,9 @@ final class MultiLeaseTest {
         assertThat(reasons).containsExactly("begin a", "end a", "begin b", "end b");
     }
 
-    private Ownership owned(Key queue) {
+    private GrantedTicket owned(Key queue) {
         Ticket ticket = new Ticket(queue, ScriptedSession.place(queue, 0), 100, ScriptedSession.ID, List.of());
-        return new Ownership(
+        return new GrantedTicket(
                 "two locks",
                 session,
                 ticket,

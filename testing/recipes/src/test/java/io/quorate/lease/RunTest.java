@@ -245,7 +245,7 @@ final class RunTest extends ModelClients {
     void lossThatAnotherThreadReportsEndsTheBlockingTask() {
         Key queue = Key.of("/locks/orders");
         Ticket ticket = new Ticket(queue, ScriptedSession.place(queue, 0), 1, ScriptedSession.ID, List.of());
-        Ownership lease = new Ownership(
+        GrantedTicket lease = new GrantedTicket(
                 "a lock",
                 new ScriptedSession(),
                 ticket,

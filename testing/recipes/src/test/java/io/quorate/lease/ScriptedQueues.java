@@ -37,7 +37,7 @@ abstract class ScriptedQueues {
     final ScriptedSession session = new ScriptedSession();
     final SessionQueues live = SessionQueues.of(session);
 
-    final List<Ownership> owned = new ArrayList<>();
+    final List<GrantedTicket> owned = new ArrayList<>();
 
     final class Recorder extends Waiter {
 
@@ -53,8 +53,8 @@ abstract class ScriptedQueues {
         }
 
         @Override
-        Ownership own(Ticket granted) {
-            Ownership ownership = new Ownership(
+        GrantedTicket own(Ticket granted) {
+            GrantedTicket ownership = new GrantedTicket(
                     "a lock",
                     session,
                     granted,
@@ -67,7 +67,7 @@ abstract class ScriptedQueues {
         }
 
         @Override
-        void granted(Ownership ownership) {
+        void granted(GrantedTicket ownership) {
             events.add("granted");
         }
 

@@ -168,7 +168,7 @@ final class PortServers implements TestedServers, AutoCloseable {
     /** Ends the session of any client, and waits until all members know it. */
     void endSession(long id) {
         controls.onLoop(() -> {
-            controls.members().forEach(member -> member.serving().expire(id));
+            controls.members().forEach(member -> member.sessionService().expire(id));
             return true;
         });
         await(() -> controls.onLoop(() -> controls.members().stream()
@@ -189,7 +189,7 @@ final class PortServers implements TestedServers, AutoCloseable {
                     .filter(path -> !path.contains("/quorate/sessions/"))
                     .count();
             int watches = controls.members().stream()
-                    .mapToInt(member -> member.serving().watches().size())
+                    .mapToInt(member -> member.sessionService().watches().size())
                     .sum();
             return new ServiceState(state.sessions().size(), (int) entries, ofPort + watches);
         });

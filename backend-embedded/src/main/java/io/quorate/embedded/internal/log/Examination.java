@@ -185,8 +185,8 @@ final class Examination implements Closeable {
      * counts.
      */
     private boolean installationIsUnfinished() {
-        UnfinishedChange unfinished = meta().unfinished();
-        if (unfinished.kind() != UnfinishedChange.Kind.INSTALLATION) {
+        UnfinishedFileChange unfinished = meta().unfinished();
+        if (unfinished.kind() != UnfinishedFileChange.Kind.INSTALLATION) {
             return false;
         }
         String name = Names.snapshot(unfinished.index());
@@ -212,8 +212,8 @@ final class Examination implements Closeable {
 
     /** Returns the last index that an announced truncation keeps, or a maximum to which callers can still add 1. */
     private long limitOfTruncation() {
-        UnfinishedChange unfinished = meta().unfinished();
-        return unfinished.kind() == UnfinishedChange.Kind.TRUNCATION ? unfinished.index() : Long.MAX_VALUE - 1;
+        UnfinishedFileChange unfinished = meta().unfinished();
+        return unfinished.kind() == UnfinishedFileChange.Kind.TRUNCATION ? unfinished.index() : Long.MAX_VALUE - 1;
     }
 
     private void openSegment(String name) throws IOException {

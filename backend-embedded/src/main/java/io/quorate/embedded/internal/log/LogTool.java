@@ -103,7 +103,7 @@ public final class LogTool {
     private Outcome run(Verb verb, Path directory, List<String> names) throws IOException {
         return switch (DirectoryContent.of(names)) {
             case MEMBER -> run(verb, directory, FileChannelDisk.open(directory));
-            case ENSEMBLE -> verb == Verb.SALVAGE ? askForMember(directory) : lookBelow(verb, directory, names);
+            case ENSEMBLE -> verb == Verb.SALVAGE ? askForMember(directory) : examineEnsemble(verb, directory, names);
             case NOTHING -> {
                 printError(directory + " is empty: no member has used it yet, or its disk is not mounted");
                 yield Outcome.UNAVAILABLE;
@@ -123,7 +123,7 @@ public final class LogTool {
     }
 
     /** Examines all members of an ensemble. Damage to one of them outweighs all other results. */
-    private Outcome lookBelow(Verb verb, Path directory, List<String> names) throws IOException {
+    private Outcome examineEnsemble(Verb verb, Path directory, List<String> names) throws IOException {
         List<Outcome> results = new ArrayList<>(List.of(Outcome.OK));
         if (!names.contains(DirectoryContent.ENSEMBLE_FILE)) {
             say("DAMAGED: the file " + DirectoryContent.ENSEMBLE_FILE + " is missing in " + directory
@@ -135,7 +135,7 @@ public final class LogTool {
             boolean started = names.contains(DirectoryContent.STARTED_PREFIX + id);
             if (started || names.contains(name)) {
                 say(name + ":");
-                results.add(lookAtMember(verb, directory.resolve(name), started));
+                results.add(examineMember(verb, directory.resolve(name), started));
             }
         }
         // Only the initial OK is there, so no member was found.
@@ -150,7 +150,7 @@ public final class LogTool {
         return worst;
     }
 
-    private Outcome lookAtMember(Verb verb, Path directory, boolean started) throws IOException {
+    private Outcome examineMember(Verb verb, Path directory, boolean started) throws IOException {
         boolean holdsData = Files.exists(directory)
                 && (!Files.isDirectory(directory)
                         || DirectoryContent.of(FileChannelDisk.list(directory)) != DirectoryContent.NOTHING);
@@ -170,13 +170,13 @@ public final class LogTool {
         boolean salvages = verb == Verb.SALVAGE;
         Closeable lock = salvages ? disk.lock() : DirectoryLock.acquireWithoutTrace(directory.toAbsolutePath());
         try {
-            return salvages ? salvage(disk) : look(verb, disk);
+            return salvages ? salvage(disk) : examine(verb, disk);
         } finally {
             lock.close();
         }
     }
 
-    private Outcome look(Verb verb, Disk disk) throws IOException {
+    private Outcome examine(Verb verb, Disk disk) throws IOException {
         try (Examination found = new Examination(disk, LIMITS, true)) {
             return verb == Verb.CHECK ? check(found) : dump(disk, found);
         }

@@ -106,7 +106,7 @@ public final class MemberStorage implements Closeable {
         try {
             Closeable lock = disk.lock();
             try {
-                new Replacement(disk).resume();
+                new StagedFileSwap(disk).resume();
                 return recoverOrQuarantine(disk, config, lock);
             } catch (IOException | RuntimeException e) {
                 lock.close();
@@ -240,9 +240,9 @@ public final class MemberStorage implements Closeable {
             return oldEnd;
         }
         // Announce the cut first. Otherwise recovery would take a half-finished one for damage.
-        write(meta().withLog(index, new UnfinishedChange(UnfinishedChange.Kind.TRUNCATION, index)));
+        write(meta().withLog(index, new UnfinishedFileChange(UnfinishedFileChange.Kind.TRUNCATION, index)));
         failStop.run("truncating the log to record " + index, () -> log.cut(newEnd));
-        write(meta().withLog(index, UnfinishedChange.NOTHING));
+        write(meta().withLog(index, UnfinishedFileChange.NOTHING));
         return log.durable();
     }
 
@@ -356,7 +356,8 @@ public final class MemberStorage implements Closeable {
         SnapshotInfo snapshot = writer.snapshot();
         checkNotBelowSnapshot(snapshot.lastIndex());
         readBack(writer);
-        UnfinishedChange installation = new UnfinishedChange(UnfinishedChange.Kind.INSTALLATION, snapshot.lastIndex());
+        UnfinishedFileChange installation =
+                new UnfinishedFileChange(UnfinishedFileChange.Kind.INSTALLATION, snapshot.lastIndex());
         write(meta().withLog(meta().mark(), installation));
         failStop.run("installing " + writer.fileName, () -> {
             snapshots.put(writer);
@@ -364,7 +365,7 @@ public final class MemberStorage implements Closeable {
             log.restartAfter(snapshot);
             snapshots.deleteOlderThan(snapshot.lastIndex());
         });
-        write(meta().withLog(snapshot.lastIndex(), UnfinishedChange.NOTHING));
+        write(meta().withLog(snapshot.lastIndex(), UnfinishedFileChange.NOTHING));
         return log.durable();
     }
 

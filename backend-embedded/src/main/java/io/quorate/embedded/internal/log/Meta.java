@@ -30,7 +30,7 @@ public record Meta(
         boolean bootstrapped,
         VotingStatus votingStatus,
         long mark,
-        UnfinishedChange unfinished,
+        UnfinishedFileChange unfinished,
         int format) {
 
     private static final long MAGIC = 0x515241544D455441L; // "QRATMETA"
@@ -39,8 +39,10 @@ public record Meta(
     private static final List<VotingStatus> STATUSES =
             List.of(VotingStatus.VOTER, VotingStatus.AMNESIAC, VotingStatus.SALVAGED);
 
-    private static final List<UnfinishedChange.Kind> CHANGES =
-            List.of(UnfinishedChange.Kind.NONE, UnfinishedChange.Kind.TRUNCATION, UnfinishedChange.Kind.INSTALLATION);
+    private static final List<UnfinishedFileChange.Kind> CHANGES = List.of(
+            UnfinishedFileChange.Kind.NONE,
+            UnfinishedFileChange.Kind.TRUNCATION,
+            UnfinishedFileChange.Kind.INSTALLATION);
 
     /**
      * The last epoch that the member promised to a leader (f.p in the paper). It never decreases.
@@ -65,7 +67,7 @@ public record Meta(
                 false,
                 votingStatus,
                 0,
-                UnfinishedChange.NOTHING,
+                UnfinishedFileChange.NOTHING,
                 ZabConfig.OLDEST_FORMAT);
     }
 
@@ -124,14 +126,14 @@ public record Meta(
     }
 
     /** Returns the same facts with another {@code mark} and another unfinished change. */
-    Meta withLog(long index, UnfinishedChange change) {
+    Meta withLog(long index, UnfinishedFileChange change) {
         return new Meta(
                 sequence, identity, boots, memberList, accepted, bootstrapped, votingStatus, index, change, format);
     }
 
     /** Returns a value for a complete log that ends at a point. A member has accepted the epochs of all its records. */
     Meta endingAt(LogPoint end) {
-        Meta next = withLog(end.index(), UnfinishedChange.NOTHING);
+        Meta next = withLog(end.index(), UnfinishedFileChange.NOTHING);
         return end.epoch() <= acceptedEpoch() ? next : next.withAccepted(new Accepted(end.epoch(), 0, 0));
     }
 
@@ -168,7 +170,7 @@ public record Meta(
             return null;
         }
         VotingStatus votingStatus = STATUSES.get(statusCode);
-        UnfinishedChange unfinished = new UnfinishedChange(CHANGES.get(changeCode), in.getLong());
+        UnfinishedFileChange unfinished = new UnfinishedFileChange(CHANGES.get(changeCode), in.getLong());
         return new Meta(
                 sequence, identity, boots, memberList, accepted, bootstrapped, votingStatus, mark, unfinished, format);
     }

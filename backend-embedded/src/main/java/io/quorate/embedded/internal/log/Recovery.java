@@ -78,7 +78,7 @@ final class Recovery {
 
     /** Sets all files aside, and leaves a directory with a new incarnation, no data and no vote. */
     static void quarantine(Disk disk, StorageConfig config) throws IOException {
-        Replacement replacement = new Replacement(disk);
+        StagedFileSwap replacement = new StagedFileSwap(disk);
         replacement.discardStaged();
         Meta old = MetaStore.read(disk, config.newestFormat()).newest();
         long oldIncarnation = old == null ? 0 : old.identity().incarnation();
@@ -124,7 +124,7 @@ final class Recovery {
     private MetaStore reopenMeta() throws IOException {
         MetaStore metaStore = new MetaStore(disk, found.meta());
         boolean hasSegment = found.names.stream().anyMatch(Names::isSegment);
-        if (!hasSegment || found.meta().unfinished().kind() != UnfinishedChange.Kind.NONE) {
+        if (!hasSegment || found.meta().unfinished().kind() != UnfinishedFileChange.Kind.NONE) {
             // The slots may only be in the page cache. Force them before completing the truncation or installation that
             // they announce, and before creating a segment, which without them would count as damage.
             metaStore.write(found.meta());
@@ -174,7 +174,7 @@ final class Recovery {
         }
     }
 
-    private void repairTail(UnfinishedChange unfinished) throws IOException {
+    private void repairTail(UnfinishedFileChange unfinished) throws IOException {
         Segment last = found.segments.get(found.segments.size() - 1);
         TailInspection.Finding tail = found.tail;
         // Do this even if the tail looks clean, because an earlier recovery may have failed to make its zeros durable.

@@ -55,7 +55,7 @@ final class Salvage {
     }
 
     Kept run(LongSupplier newIncarnation) throws IOException {
-        Replacement replacement = new Replacement(disk);
+        StagedFileSwap replacement = new StagedFileSwap(disk);
         replacement.resume();
         replacement.discardStaged();
         try {

@@ -154,7 +154,7 @@ final class DiskGuard {
     /** As a follower, reports to the leader whether the disk space is low, and how much state the heap can hold. */
     void reportRoom() {
         boolean low = store.health().spaceLow();
-        member.serving().sendToLeader(new PeerMessage.Room(low, member.heap.own));
+        member.sessionService().sendToLeader(new PeerMessage.Room(low, member.heap.own));
     }
 
     void followerReports(int id, PeerMessage.Room room) {
@@ -234,10 +234,10 @@ final class DiskGuard {
         boolean othersSuffice = member.peer().isFollowedWithout(withoutRoom);
         if (low || !othersSuffice) {
             ensembleIsFull();
-            member.serving().sendToAll(new PeerMessage.StorageFull());
+            member.sessionService().sendToAll(new PeerMessage.StorageFull());
         }
         if (othersSuffice) {
-            lowFollowers.keySet().forEach(id -> member.serving().sendTo(id, new PeerMessage.StandAside()));
+            lowFollowers.keySet().forEach(id -> member.sessionService().sendTo(id, new PeerMessage.StandAside()));
             // Wait until every follower with little space has reported, so that none of them takes over.
             if (lowTicks > NOTICE_TICKS) {
                 member.add(new Event.HandOver(withoutRoom));

@@ -13,8 +13,8 @@ import io.quorate.embedded.internal.tree.StateMachine;
 import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.LogRecord;
 import io.quorate.embedded.internal.zab.MemberList;
+import io.quorate.embedded.internal.zab.MembershipState;
 import io.quorate.embedded.internal.zab.RecordType;
-import io.quorate.embedded.internal.zab.Roster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -39,7 +39,7 @@ class DurableRecovery {
 
     private static final long MEMBER_LIST_VERSION = 1;
 
-    record Found(MemberStorage storage, Outline outline, Optional<String> damage) {}
+    record Found(MemberStorage storage, StorageSummary summary, Optional<String> damage) {}
 
     private final EnsembleDirectory ensemble;
     final int member;
@@ -67,9 +67,9 @@ class DurableRecovery {
             noteStart(storage, config.bootstrap());
             LogPoint point = storage.newestSnapshot().map(SnapshotInfo::point).orElse(LogPoint.GENESIS);
             // The roster is a part of the state, so read() adds it later.
-            Outline outline = new Outline(
+            StorageSummary summary = new StorageSummary(
                     storage.promise(), point, storage.meta().identity().incarnation());
-            return new Found(storage, outline, damage(storage));
+            return new Found(storage, summary, damage(storage));
         } catch (IOException | RuntimeException e) {
             storage.close();
             throw e;
@@ -132,7 +132,7 @@ class DurableRecovery {
         return Optional.empty();
     }
 
-    /** Reads the state and all records after it. Also completes the outline, and corrects the only-voter note. */
+    /** Reads the state and all records after it. Also completes the summary, and corrects the only-voter note. */
     MemberStore.Recovered read(Found found) throws IOException {
         MemberStorage storage = found.storage();
         Optional<SnapshotInfo> newest = storage.newestSnapshot();
@@ -140,25 +140,25 @@ class DurableRecovery {
         long first = newest.map(SnapshotInfo::lastIndex).orElse(0L) + 1;
         long end = storage.log().end().index();
         List<LogRecord> records = storage.log().read(first, end, Long.MAX_VALUE);
-        found.outline().begunWith(complete(state.roster()));
-        found.outline().appended(records);
-        MemberList members = found.outline().state().roster().members();
+        found.summary().begunWith(complete(state.roster()));
+        found.summary().appended(records);
+        MemberList members = found.summary().state().roster().members();
         if (!members.members().isEmpty()) {
             // The process may have died before it could note this.
             ensemble.noteOnlyVoter(member, members.voters().equals(Set.of(member)));
         }
-        return new MemberStore.Recovered(found.outline().state(), state, records, found.damage());
+        return new MemberStore.Recovered(found.summary().state(), state, records, found.damage());
     }
 
     /**
      * Fills in the initial members if the log never changed them, and the configuration names another number. With an
      * empty list, the protocol would count the configured members.
      */
-    Roster complete(Roster roster) {
+    MembershipState complete(MembershipState roster) {
         if (!roster.members().members().isEmpty() || ensemble.initialMembers() == ensemble.countedMembers()) {
             return roster;
         }
-        return new Roster(MemberList.of(ensemble.initialIds()), roster.disks(), roster.format());
+        return new MembershipState(MemberList.of(ensemble.initialIds()), roster.disks(), roster.format());
     }
 
     /** Notes outside the log whether records change the members or the format. Call this before they are durable. */
@@ -170,7 +170,7 @@ class DurableRecovery {
                     ensemble.noteOnlyVoter(member, false);
                 }
             } else if (record.type() == RecordType.FORMAT) {
-                storage.noteFormat(Roster.formatOf(record.payload()));
+                storage.noteFormat(MembershipState.formatOf(record.payload()));
             }
         }
     }
@@ -191,7 +191,7 @@ class DurableRecovery {
     /**
      * Notes outside the log whether a received snapshot changes the members or the format. Call it before installing.
      */
-    void note(MemberStorage storage, Roster roster) throws IOException {
+    void note(MemberStorage storage, MembershipState roster) throws IOException {
         if (!roster.members().members().isEmpty()) {
             ensemble.noteMembersChanged();
         }

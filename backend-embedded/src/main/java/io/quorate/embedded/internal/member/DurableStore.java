@@ -120,7 +120,7 @@ final class DurableStore implements MemberStore {
     private @Nullable MemberStorage storage;
 
     /** A summary of the durable data, which {@link #settle} reports once all earlier tasks are complete. */
-    private Outline outline = new Outline(EpochPromise.NONE, LogPoint.GENESIS, 0);
+    private StorageSummary summary = new StorageSummary(EpochPromise.NONE, LogPoint.GENESIS, 0);
 
     private boolean failed;
 
@@ -166,7 +166,7 @@ final class DurableStore implements MemberStore {
 
     @Override
     public void settle(long roleNumber) {
-        offer(() -> listener().completed(new StorageCompletion.Settled(roleNumber, outline.state())));
+        offer(() -> listener().completed(new StorageCompletion.Settled(roleNumber, summary.state())));
     }
 
     @Override
@@ -177,8 +177,8 @@ final class DurableStore implements MemberStore {
     @Override
     public void truncate(long roleNumber, long lastIndex) {
         offer(() -> {
-            outline.truncated(storage().truncate(lastIndex));
-            listener().completed(new StorageCompletion.Truncated(roleNumber, outline.end()));
+            summary.truncated(storage().truncate(lastIndex));
+            listener().completed(new StorageCompletion.Truncated(roleNumber, summary.end()));
         });
     }
 
@@ -195,7 +195,7 @@ final class DurableStore implements MemberStore {
             if (promise.voter() && !open.mayVote()) {
                 open.markResynchronized();
             }
-            outline.promised(promise);
+            summary.promised(promise);
             listener().completed(new StorageCompletion.PromisePersisted(roleNumber, promise));
         });
     }
@@ -209,7 +209,7 @@ final class DurableStore implements MemberStore {
                     fill(storage().beginReceiving(new SnapshotInfo(point, snapshot.digest())), snapshot.content());
             recovery.note(storage(), snapshot.roster());
             storage().install(writer);
-            outline.installed(point, recovery.complete(snapshot.roster()));
+            summary.installed(point, recovery.complete(snapshot.roster()));
             listener().completed(new StorageCompletion.SnapshotInstalled(roleNumber, point));
         };
         offer(new Install(
@@ -361,7 +361,7 @@ final class DurableStore implements MemberStore {
         open.publish(writer);
         LogPoint point = writer.snapshot().point();
         LogPoint base = open.log().pointAt(baseIndex);
-        outline.compacted(point, base);
+        summary.compacted(point, base);
         listener().completed(new Event.SnapshotTaken(point, base));
         purgeBeside(open);
     }
@@ -373,7 +373,7 @@ final class DurableStore implements MemberStore {
         try {
             runner.beside(() -> {
                 open.verifyKept();
-                offer(() -> retention.purge(open, outline));
+                offer(() -> retention.purge(open, summary));
             });
         } catch (OutOfMemoryError e) {
             log.warn("member {} keeps superfluous files until its next snapshot: {}", recovery.member, e.getMessage());
@@ -418,7 +418,7 @@ final class DurableStore implements MemberStore {
         reportFailure();
         try {
             if (storage != null && !failed && watch.measureSpace(storage)) {
-                retention.review(storage, outline, listener()::completed);
+                retention.review(storage, summary, listener()::completed);
             }
             if (!failed && (!waiting || mayTryAgain())) {
                 performTaken();
@@ -545,7 +545,7 @@ final class DurableStore implements MemberStore {
         for (Append append : appends) {
             recovery.noteDurable(append.records());
             taken.remove();
-            outline.appended(append.records());
+            summary.appended(append.records());
         }
         runner.beforeReporting(taken.isEmpty() && tasks.isEmpty());
         report(appends);
@@ -576,7 +576,7 @@ final class DurableStore implements MemberStore {
     private void recover() throws IOException {
         DurableRecovery.Found found = recovery.open();
         storage = found.storage();
-        outline = found.outline();
+        summary = found.summary();
         listener().recovered(recovery.read(found));
         if (found.storage().keepsMoreThanNeeded()) {
             // A member that often dies before it purges would otherwise keep all its snapshots.

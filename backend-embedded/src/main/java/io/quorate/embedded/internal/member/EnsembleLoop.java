@@ -1,6 +1,6 @@
 package io.quorate.embedded.internal.member;
 
-import io.quorate.embedded.internal.transport.Driving;
+import io.quorate.embedded.internal.transport.LoopDriver;
 import io.quorate.internal.EscapingLogger;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,7 +35,7 @@ import org.slf4j.Logger;
  *
  * <p>Thread-safe.
  */
-public final class EnsembleLoop implements Runnable, Driving {
+public final class EnsembleLoop implements Runnable, LoopDriver {
 
     private static final Logger log = EscapingLogger.of(EnsembleLoop.class);
 
@@ -46,7 +46,7 @@ public final class EnsembleLoop implements Runnable, Driving {
      * The number of iterations between two checks whether a tick is due. Also the limit of consecutive iterations for
      * the loop's thread and for {@link #helpBriefly}.
      */
-    private static final int ITERATIONS_PER_LOOK = 4;
+    private static final int ITERATIONS_PER_CHECK = 4;
 
     /** How long the loop's thread pauses its background work after regular work, to keep the lock free for helpers. */
     private static final long BACKGROUND_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -89,7 +89,7 @@ public final class EnsembleLoop implements Runnable, Driving {
     private final LongSupplier monotonicNanos;
     private final Thread thread;
     private final AtomicBoolean started = new AtomicBoolean();
-    private final ReentrantLock driving = new ReentrantLock();
+    private final ReentrantLock loopDriver = new ReentrantLock();
 
     /** Whether there may be work that no thread has seen. */
     private volatile boolean signalled = true;
@@ -103,7 +103,7 @@ public final class EnsembleLoop implements Runnable, Driving {
     private volatile long promisedUntil;
 
     // The lock guards the remaining fields.
-    private final RepeatedErrors errors;
+    private final LastingErrorDetector errors;
     private long nextTick;
 
     /** Whether a helper has run since the loop's thread last considered background work. */
@@ -120,7 +120,7 @@ public final class EnsembleLoop implements Runnable, Driving {
         this.work = work;
         this.tickNanos = tickNanos;
         this.monotonicNanos = monotonicNanos;
-        this.errors = new RepeatedErrors(tickNanos);
+        this.errors = new LastingErrorDetector(tickNanos);
         this.nextTick = monotonicNanos.getAsLong() + tickNanos;
         this.wakesAt = nextTick;
         this.promisedUntil = nextTick - tickNanos;
@@ -153,7 +153,7 @@ public final class EnsembleLoop implements Runnable, Driving {
         signal();
         // Unpark only if no other thread will see the work. The lock holder checks again after unlocking, and so does a
         // thread that promised to help.
-        if (asleep && !driving.isLocked() && !isHelpPromised()) {
+        if (asleep && !loopDriver.isLocked() && !isHelpPromised()) {
             LockSupport.unpark(thread);
         }
     }
@@ -167,7 +167,7 @@ public final class EnsembleLoop implements Runnable, Driving {
 
     /** Returns whether there may be queued work while no thread holds the loop's lock. */
     public boolean needsHelp() {
-        return signalled && !driving.isLocked();
+        return signalled && !loopDriver.isLocked();
     }
 
     /**
@@ -200,7 +200,7 @@ public final class EnsembleLoop implements Runnable, Driving {
     @Override
     public void helpBriefly() {
         promisedUntil = monotonicNanos.getAsLong();
-        help(ITERATIONS_PER_LOOK, true);
+        help(ITERATIONS_PER_CHECK, true);
     }
 
     private boolean isHelpPromised() {
@@ -208,7 +208,7 @@ public final class EnsembleLoop implements Runnable, Driving {
     }
 
     private void help(int iterations, boolean untilPromised) {
-        while (signalled && driving.tryLock()) {
+        while (signalled && loopDriver.tryLock()) {
             boolean finished;
             boolean foundMore;
             try {
@@ -218,7 +218,7 @@ public final class EnsembleLoop implements Runnable, Driving {
                 foundMore = hasMore && !hadMore;
                 helped = true;
             } finally {
-                driving.unlock();
+                loopDriver.unlock();
             }
             if (foundMore) {
                 // Wake the loop's thread, or the new background work would wait until the next tick.
@@ -321,7 +321,7 @@ public final class EnsembleLoop implements Runnable, Driving {
             worked = true;
             // Stop when a tick is due: it sends the heartbeats that the other members expect.
             boolean tickIsDue =
-                    (iteration + 1) % ITERATIONS_PER_LOOK == 0 && monotonicNanos.getAsLong() - nextTick >= 0;
+                    (iteration + 1) % ITERATIONS_PER_CHECK == 0 && monotonicNanos.getAsLong() - nextTick >= 0;
             if (tickIsDue || (untilPromised && isHelpPromised())) {
                 signal();
                 return false;
@@ -340,15 +340,15 @@ public final class EnsembleLoop implements Runnable, Driving {
         while (true) {
             long pause = Long.MAX_VALUE;
             // Do not wait for the lock, which would delay the helpers. A helper that holds it also delivers the ticks.
-            if (driving.tryLock()) {
+            if (loopDriver.tryLock()) {
                 try {
-                    drive(ITERATIONS_PER_LOOK, true);
+                    drive(ITERATIONS_PER_CHECK, true);
                     if (work.isDone()) {
                         return;
                     }
                     pause = runInBackgroundUnlessHelped();
                 } finally {
-                    driving.unlock();
+                    loopDriver.unlock();
                 }
             } else {
                 signal();
@@ -364,7 +364,7 @@ public final class EnsembleLoop implements Runnable, Driving {
         if (signalled) {
             // There may be queued work. The lock holder or the thread that promised to help should do it, so sleep only
             // briefly and check again. If there is no such thread, do not sleep.
-            pause = driving.isLocked() ? tickNanos / 4 : promisedUntil - now;
+            pause = loopDriver.isLocked() ? tickNanos / 4 : promisedUntil - now;
         }
         if (pause > 0) {
             LockSupport.parkNanos(work, pause);

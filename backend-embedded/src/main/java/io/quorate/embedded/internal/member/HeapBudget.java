@@ -4,10 +4,10 @@ package io.quorate.embedded.internal.member;
  * Divides the heap of a member among the things that clients can make grow.
  *
  * <p>The state costs several times its own size. At worst a leader keeps, beside the state, the nodes that changed
- * while its disk wrote a part of a snapshot, the parts of all {@link Transfers}, and the proposals that wait for slow
- * members, which all connections share. A member without a disk keeps its snapshots and its log instead. A follower
- * that receives a snapshot keeps the former state, the content and the new state. The rest is for requests, connections
- * and the application.
+ * while its disk wrote a part of a snapshot, the parts of all {@link CatchUpTransfers}, and the proposals that wait for
+ * slow members, which all connections share. A member without a disk keeps its snapshots and its log instead. A
+ * follower that receives a snapshot keeps the former state, the content and the new state. The rest is for requests,
+ * connections and the application.
  */
 public record HeapBudget(long heapBytes) {
 

@@ -67,9 +67,9 @@ final class HeapGuard {
         changed();
         // If the smallest limit is unchanged, only this follower may not know it yet.
         if (smallest.bytes() == before) {
-            member.serving().sendTo(id, smallest);
+            member.sessionService().sendTo(id, smallest);
         } else {
-            member.serving().sendToAll(smallest);
+            member.sessionService().sendToAll(smallest);
         }
     }
 
@@ -78,7 +78,7 @@ final class HeapGuard {
         if (others.keySet().retainAll(ids)) {
             changed();
             if (member.takesWrites()) {
-                member.serving().sendToAll(smallest);
+                member.sessionService().sendToAll(smallest);
             }
         }
     }

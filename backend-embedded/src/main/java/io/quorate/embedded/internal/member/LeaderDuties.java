@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Does the leader's work above the ZAB protocol: validates the requests of all members and proposes them as
- * transactions, answers reads, and ends silent sessions. {@link Serving} creates it for one epoch. Confined to the
- * member's thread.
+ * transactions, answers reads, and ends silent sessions. {@link SessionService} creates it for one epoch. Confined to
+ * the member's thread.
  *
  * <p>A <i>round</i> is a heartbeat that a quorum acknowledges. It proves that this member still leads, which
  * linearizable reads and session renewals need. A <i>control</i> is a request without an operation number, such as
@@ -62,7 +62,7 @@ final class LeaderDuties {
     private record Addressed<M extends PeerMessage>(long connection, M message) {}
 
     private final Member member;
-    private final Serving serving;
+    private final SessionService sessionService;
     private final TxnCodec codec = new TxnCodec();
     private final Prefetcher prefetcher = new Prefetcher();
     private final SessionExpiry expiry;
@@ -116,9 +116,9 @@ final class LeaderDuties {
 
     private long markedNanos;
 
-    LeaderDuties(Member member, Serving serving) {
+    LeaderDuties(Member member, SessionService sessionService) {
         this.member = member;
-        this.serving = serving;
+        this.sessionService = sessionService;
         this.monotonicNanos = member.settings.monotonicNanos();
         this.wallMillis = member.settings.wallMillis();
         this.maxBytes = member.settings.heap().queueBytes();
@@ -176,7 +176,7 @@ final class LeaderDuties {
         long weight = request.weight();
         Result why = portRequests.refusal(request, weight);
         if (why != null) {
-            serving.answer(connection, new PeerMessage.ControlAnswered(control.id(), 0, why));
+            sessionService.answer(connection, new PeerMessage.ControlAnswered(control.id(), 0, why));
         } else {
             portRequests.add(request instanceof Request.OfSession of ? of.session() : 0, incoming, weight);
         }
@@ -275,7 +275,7 @@ final class LeaderDuties {
             return false;
         }
         MemberChange change = changes.element().message().change();
-        int requester = serving.memberAt(changes.element().connection());
+        int requester = sessionService.memberAt(changes.element().connection());
         // Drop the change unless the requester follows this leader (behind() has all followers) and is on the list. A
         // removed member can still connect, so that it learns of its removal. It does not follow, though. A new member
         // asks again until the leader has applied the list that says whether it is an observer.
@@ -302,7 +302,7 @@ final class LeaderDuties {
 
     void changeRefused(String reason) {
         Addressed<PeerMessage.ChangeMembers> refused = changes.element();
-        serving.answer(
+        sessionService.answer(
                 refused.connection(),
                 new PeerMessage.ChangeRefused(refused.message().id(), reason));
     }
@@ -333,7 +333,7 @@ final class LeaderDuties {
                 heardOf(session);
             }
         }
-        serving.answer(
+        sessionService.answer(
                 connection, new PeerMessage.ReadAt(ask.id(), member.peer().readIndex()));
         return new Addressed<>(connection, new PeerMessage.RoundConfirmed(ask.id(), gone));
     }
@@ -341,7 +341,7 @@ final class LeaderDuties {
     void roundConfirmed(long ticket) {
         List<Addressed<PeerMessage>> confirmed = rounds.remove(ticket);
         if (confirmed != null) {
-            confirmed.forEach(reply -> serving.answer(reply.connection(), reply.message()));
+            confirmed.forEach(reply -> sessionService.answer(reply.connection(), reply.message()));
         }
     }
 
@@ -352,7 +352,7 @@ final class LeaderDuties {
         if (validator == null && isDrained()) {
             validator = new Validator(member.state(), member.settings.limits());
             member.state().sessions().forEach(this::opened);
-            serving.changed();
+            sessionService.changed();
         }
         return validator;
     }
@@ -395,7 +395,8 @@ final class LeaderDuties {
                 bytes += payload.length;
                 count++;
                 if (incoming.controlId() != 0) {
-                    serving.answer(incoming.connection(), new PeerMessage.ControlProposed(incoming.controlId(), next));
+                    sessionService.answer(
+                            incoming.connection(), new PeerMessage.ControlProposed(incoming.controlId(), next));
                 }
                 next = member.peer().nextIndex();
             } else if (validation instanceof ValidationResult.Answer answer) {
@@ -443,7 +444,7 @@ final class LeaderDuties {
 
     private void answer(Incoming incoming, ValidationResult.Answer answer) {
         if (incoming.request() instanceof Request.Operation operation) {
-            serving.answer(
+            sessionService.answer(
                     incoming.connection(),
                     new PeerMessage.Answered(
                             operation.session(), operation.operation(), answer.index(), answer.result()));
@@ -471,7 +472,7 @@ final class LeaderDuties {
         if (differing == member.id()) {
             throw new DivergedException(found);
         }
-        serving.sendTo(differing, found);
+        sessionService.sendTo(differing, found);
     }
 
     void applied(Txn txn, long index) {
@@ -501,7 +502,7 @@ final class LeaderDuties {
         }
         // A write that arrived since the last round is a sign of life, too.
         noteHeard();
-        expiry.look(monotonicNanos.getAsLong(), this::expire);
+        expiry.expireSilent(monotonicNanos.getAsLong(), this::expire);
         reap();
     }
 
@@ -509,7 +510,7 @@ final class LeaderDuties {
         if (member.applied() < reapIndex) {
             return;
         }
-        RemovalDelays delays = member.removalDelays();
+        NodeRemovalDelays delays = member.removalDelays();
         if (monotonicNanos.getAsLong() - markedNanos > delays.container().toNanos()) {
             emptyIndex = markedIndex;
             markedIndex = member.applied();

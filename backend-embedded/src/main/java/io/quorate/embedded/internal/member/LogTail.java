@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * The end of a replicated log, in memory: the consecutive records after a position, the <em>base</em>. Moving the base
- * drops older records. {@link Replica} keeps the unapplied records in one, and {@link MemoryDisk} its whole log. Not
- * thread-safe.
+ * drops older records. {@link Replica} keeps the unapplied records in one, and {@link InMemoryMemberStore} its whole
+ * log. Not thread-safe.
  */
 final class LogTail {
 

@@ -7,8 +7,8 @@ import io.quorate.embedded.internal.tree.StateMachine;
 import io.quorate.embedded.internal.zab.Event;
 import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.MemberList;
+import io.quorate.embedded.internal.zab.MembershipState;
 import io.quorate.embedded.internal.zab.RoleName;
-import io.quorate.embedded.internal.zab.Roster;
 import io.quorate.embedded.internal.zab.StorageCompletion;
 import io.quorate.embedded.internal.zab.ZabPeer;
 import java.util.Optional;
@@ -40,10 +40,10 @@ public final class Member {
     private final MemberStore store;
     private final Runnable wakeUp;
     private final Inbox inbox;
-    private final Links links;
+    private final PeerLinks links;
     private final Replica replica = new Replica();
     final Snapshots snapshots;
-    private final Serving serving;
+    private final SessionService sessionService;
     private final Protocol protocol;
     final DiskGuard disk;
     final HeapGuard heap;
@@ -60,11 +60,11 @@ public final class Member {
      * The members, their disks and the format in the applied state, as of the last tick. Its list is empty until the
      * log changes the members, and {@code members} has the configured ones until then.
      */
-    private Roster roster = Roster.EMPTY;
+    private MembershipState roster = MembershipState.EMPTY;
 
     private MemberList members;
     private int size;
-    private RemovalDelays removalDelays = RemovalDelays.DEFAULT;
+    private NodeRemovalDelays removalDelays = NodeRemovalDelays.DEFAULT;
 
     /** The ticks since {@link #stop}; meaningless before. */
     private int stopTicks;
@@ -81,13 +81,13 @@ public final class Member {
         this.store = store;
         this.wakeUp = wakeUp;
         this.inbox = new Inbox(this, wakeUp);
-        this.links = new Links(transport);
+        this.links = new PeerLinks(transport);
         this.snapshots = new Snapshots(replica, store, settings);
         this.protocol = new Protocol(
                 settings.loggers().getLogger(Protocol.class.getName()), this, links, store, replica, inbox);
         this.disk = new DiskGuard(this, store);
         this.heap = new HeapGuard(settings.loggers().getLogger(HeapGuard.class.getName()), this);
-        this.serving = new Serving(this, links, disk);
+        this.sessionService = new SessionService(this, links, disk);
     }
 
     /** Begins the recovery. The member takes part as soon as that is complete. */
@@ -163,7 +163,7 @@ public final class Member {
 
     /** Returns whether sessions may attach. */
     public boolean isServing() {
-        return lifecycle == Lifecycle.RUNNING && serving.isServing();
+        return lifecycle == Lifecycle.RUNNING && sessionService.isServing();
     }
 
     /**
@@ -172,7 +172,7 @@ public final class Member {
     public boolean mayServe() {
         return lifecycle == Lifecycle.RUNNING
                 && members.voters().stream()
-                                .filter(voter -> voter == id() || links.to(voter) != Links.NONE)
+                                .filter(voter -> voter == id() || links.to(voter) != PeerLinks.NONE)
                                 .count()
                         > size / 2;
     }
@@ -195,14 +195,14 @@ public final class Member {
     }
 
     private void noteRoster() {
-        Roster before = roster;
+        MembershipState before = roster;
         roster = replica.state().roster();
         if (!roster.members().members().equals(before.members().members())
                 || !roster.members().banned().equals(before.members().banned())) {
             members = roster.members();
             size = members.voters().size();
             heap.forgetOthersThan(members.members().keySet());
-            connected().forEach(other -> serving.introduceMembers(links.to(other)));
+            connected().forEach(other -> sessionService.introduceMembers(links.to(other)));
             log.info("member {} knows that the members are {}", id(), members);
         }
         if (roster.format() != before.format()) {
@@ -215,7 +215,7 @@ public final class Member {
 
     /** Returns whether the member leads and would accept a write. */
     public boolean takesWrites() {
-        return lifecycle == Lifecycle.RUNNING && serving.takesWrites();
+        return lifecycle == Lifecycle.RUNNING && sessionService.takesWrites();
     }
 
     /** Returns the index of the last transaction that the member has applied. */
@@ -244,11 +244,11 @@ public final class Member {
     }
 
     /** Sets how long the member waits before it removes containers and expired nodes, when it leads. */
-    public void setRemovalDelays(RemovalDelays delays) {
+    public void setRemovalDelays(NodeRemovalDelays delays) {
         removalDelays = delays;
     }
 
-    RemovalDelays removalDelays() {
+    NodeRemovalDelays removalDelays() {
         return removalDelays;
     }
 
@@ -258,8 +258,8 @@ public final class Member {
     }
 
     /** Returns the part that serves sessions. */
-    public Serving serving() {
-        return serving;
+    public SessionService sessionService() {
+        return sessionService;
     }
 
     /**
@@ -282,11 +282,11 @@ public final class Member {
      *
      * @throws IllegalStateException if the member does not serve
      */
-    public Serving requireServing() {
+    public SessionService requireServing() {
         if (!isServing()) {
             throw new IllegalStateException("member " + id() + " serves no sessions now");
         }
-        return serving;
+        return sessionService;
     }
 
     // ---- stepping
@@ -301,13 +301,13 @@ public final class Member {
         }
         try {
             boolean worked = inbox.drain();
-            worked |= lifecycle != Lifecycle.CLOSING && links.receive(protocol, serving);
+            worked |= lifecycle != Lifecycle.CLOSING && links.receive(protocol, sessionService);
             protocol.transfers.proceed();
             worked |= protocol.stepAll();
             if (worked) {
                 disk.limitBacklog();
             }
-            worked |= serving.run();
+            worked |= sessionService.run();
             if (worked) {
                 protocol.stepAll();
                 // A storage in memory has already done what this iteration asked of it; one on a disk reports later.
@@ -371,11 +371,11 @@ public final class Member {
             heap.tick();
             snapshots.tick();
             noteRoster();
-            if (serving.isServing()) {
+            if (sessionService.isServing()) {
                 exclusion = Optional.empty();
             }
             protocol.tick();
-            serving.tick();
+            sessionService.tick();
         } catch (RuntimeException | VirtualMachineError | LinkageError e) {
             fail(e);
         }
@@ -451,7 +451,7 @@ public final class Member {
             lifecycle = Lifecycle.STOPPED;
             log.info("member {} has stopped", id());
         }
-        serving.changed();
+        sessionService.changed();
     }
 
     void add(Event event) {
@@ -503,14 +503,17 @@ public final class Member {
             lifecycle = Lifecycle.STOPPING;
             stopTicks = 0;
             handedOver = false;
-            serving.drain();
+            sessionService.drain();
             wakeUp.run();
         }
     }
 
     private void continueStop() {
         boolean alone = size == 1;
-        if (!serving.isLeading() || handedOver || stopTicks > STOP_TICKS || (alone && serving.isDrained())) {
+        if (!sessionService.isLeading()
+                || handedOver
+                || stopTicks > STOP_TICKS
+                || (alone && sessionService.isDrained())) {
             close();
         } else if (!alone && !handingOver) {
             handingOver = true;
@@ -561,7 +564,7 @@ public final class Member {
 
     private void release() {
         try {
-            serving.end();
+            sessionService.end();
             transport.shutdown();
         } finally {
             store.close();

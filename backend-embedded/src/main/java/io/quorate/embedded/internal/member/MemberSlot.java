@@ -1,6 +1,6 @@
 package io.quorate.embedded.internal.member;
 
-import io.quorate.embedded.internal.transport.Driving;
+import io.quorate.embedded.internal.transport.LoopDriver;
 import io.quorate.embedded.internal.transport.Network;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -21,8 +21,8 @@ public final class MemberSlot {
     private final int id;
     private final @Nullable EnsembleDirectory directory;
     private final long slowDiskNanos;
-    private final Driving driving;
-    private final MemoryDisk memory = new MemoryDisk();
+    private final LoopDriver loopDriver;
+    private final InMemoryMemberStore memory = new InMemoryMemberStore();
     private @Nullable Member member;
 
     /**
@@ -31,13 +31,13 @@ public final class MemberSlot {
      * @param directory the ensemble's data directory, or {@code null} to keep the data in memory
      * @param slowDiskNanos how long a sync to disk may take before the member warns; a leader steps down if it takes
      *     three times as long
-     * @param driving lets the storage thread run the ensemble's loop after a sync, instead of waking another thread
+     * @param loopDriver lets the storage thread run the ensemble's loop after a sync, instead of waking another thread
      */
-    public MemberSlot(int id, @Nullable EnsembleDirectory directory, long slowDiskNanos, Driving driving) {
+    public MemberSlot(int id, @Nullable EnsembleDirectory directory, long slowDiskNanos, LoopDriver loopDriver) {
         this.id = id;
         this.directory = directory;
         this.slowDiskNanos = slowDiskNanos;
-        this.driving = driving;
+        this.loopDriver = loopDriver;
     }
 
     /** Returns the id of the member. */
@@ -71,7 +71,7 @@ public final class MemberSlot {
                                 () -> newDisk(settings),
                                 settings.zab().format()),
                         new DiskWatch(id, slowDiskNanos, settings.monotonicNanos()),
-                        new StorageThreads(id, driving));
+                        new StorageThreads(id, loopDriver));
         Member started = new Member(settings, network.endpoint(id), storage.apply(store), wakeUp);
         member = started;
         started.start();

@@ -6,7 +6,7 @@ import io.quorate.embedded.internal.zab.EpochPromise;
 import io.quorate.embedded.internal.zab.Event;
 import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.LogRecord;
-import io.quorate.embedded.internal.zab.Roster;
+import io.quorate.embedded.internal.zab.MembershipState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -42,7 +42,7 @@ public interface MemberStore {
      * @param digest the digest of the state that it holds
      * @param roster the members and their admitted disks at that point
      */
-    record Received(LogPoint point, long digest, Roster roster, List<byte[]> content) {}
+    record Received(LogPoint point, long digest, MembershipState roster, List<byte[]> content) {}
 
     /**
      * Consecutive chunks of a snapshot.

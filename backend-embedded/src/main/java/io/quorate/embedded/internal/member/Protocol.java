@@ -29,16 +29,16 @@ import org.slf4j.Logger;
  * earlier role. While the store truncates or replaces the log, the peer holds the leader's messages back.
  * {@code receiver.setHolding} marks that time, so that the receiver can limit their heap.
  */
-final class Protocol implements Effects, Transfers.Host {
+final class Protocol implements Effects, CatchUpTransfers.Host {
 
     private static final int MAX_LOGGED = 256;
 
     private final Logger log;
     private final Member member;
-    private final Links links;
+    private final PeerLinks links;
     private final MemberStore store;
     private final Replica replica;
-    final Transfers transfers;
+    final CatchUpTransfers transfers;
     final SnapshotReceiver receiver;
 
     /** Protocol violations that were logged, one entry for each kind. Bounded. */
@@ -56,13 +56,13 @@ final class Protocol implements Effects, Transfers.Host {
     /** Whether the member may have to begin or end serving after the present step. */
     private boolean roleChanged;
 
-    Protocol(Logger log, Member member, Links links, MemberStore store, Replica replica, Inbox inbox) {
+    Protocol(Logger log, Member member, PeerLinks links, MemberStore store, Replica replica, Inbox inbox) {
         this.log = log;
         this.member = member;
         this.links = links;
         this.store = store;
         this.replica = replica;
-        this.transfers = new Transfers(
+        this.transfers = new CatchUpTransfers(
                 log, links, store, member.settings.heap(), member.settings.zab().syncTicks(), inbox::add, this);
         this.receiver = new SnapshotReceiver(log, member, links);
         // A placeholder that answers queries until start() gets the peer for the recovered log.
@@ -114,7 +114,7 @@ final class Protocol implements Effects, Transfers.Host {
         }
         if (roleChanged) {
             roleChanged = false;
-            member.serving().follow(peer);
+            member.sessionService().follow(peer);
         }
         return true;
     }
@@ -231,12 +231,12 @@ final class Protocol implements Effects, Transfers.Host {
 
     @Override
     public void apply(long applied, long through) {
-        replica.apply(applied, through, member.serving()::applied);
+        replica.apply(applied, through, member.sessionService()::applied);
     }
 
     @Override
     public void changeRefused(long ticket, String reason) {
-        member.serving().changeRefused(reason);
+        member.sessionService().changeRefused(reason);
     }
 
     @Override
@@ -246,7 +246,7 @@ final class Protocol implements Effects, Transfers.Host {
 
     @Override
     public void roundConfirmed(long ticket, long readIndex) {
-        member.serving().roundConfirmed(ticket);
+        member.sessionService().roundConfirmed(ticket);
     }
 
     @Override

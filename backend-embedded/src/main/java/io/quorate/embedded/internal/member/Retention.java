@@ -34,10 +34,10 @@ final class Retention {
     }
 
     /** Deletes the files that neither a restart nor the protocol needs. */
-    void purge(MemberStorage storage, Outline outline) {
+    void purge(MemberStorage storage, StorageSummary summary) {
         long needed = watch.health().spaceLow() ? Long.MAX_VALUE : neededFrom;
         deferred = needed != Long.MAX_VALUE;
-        storage.purge(outline.base().index(), needed);
+        storage.purge(summary.base().index(), needed);
     }
 
     /**
@@ -45,15 +45,15 @@ final class Retention {
      *
      * @param protocol is notified if the log now begins at the newest snapshot
      */
-    void review(MemberStorage storage, Outline outline, Consumer<Event> protocol) {
+    void review(MemberStorage storage, StorageSummary summary, Consumer<Event> protocol) {
         boolean isTight = storage.isTight();
-        LogPoint snapshot = outline.snapshot();
-        if (isTight && outline.base().index() < snapshot.index()) {
-            outline.compacted(snapshot, snapshot);
+        LogPoint snapshot = summary.snapshot();
+        if (isTight && summary.base().index() < snapshot.index()) {
+            summary.compacted(snapshot, snapshot);
             protocol.accept(new Event.SnapshotTaken(snapshot, snapshot));
         }
         if (isTight || deferred) {
-            purge(storage, outline);
+            purge(storage, summary);
         }
         snapshotWantedAt = isTight ? storage.prepareCompaction() : Long.MAX_VALUE;
     }

@@ -8,7 +8,7 @@ import java.util.function.LongConsumer;
 
 /**
  * Finds the sessions that have been silent for their timeout, so that the leader can end them. {@link LeaderDuties}
- * reports each sign of life, such as a renewal or a write, and calls {@link #look} at each tick.
+ * reports each sign of life, such as a renewal or a write, and calls {@link #expireSilent} at each tick.
  *
  * <p>A leader that was paused, by a garbage collection for example, cannot know whether a client was silent meanwhile.
  * A pause therefore counts as silence for a short time only, whatever its length. It still counts, so that a leader
@@ -30,7 +30,7 @@ final class SessionExpiry {
         long at;
 
         /** The time of the next check. It orders the queue, so it changes only while the entry is outside. */
-        long lookAt;
+        long checkAt;
 
         /** Whether the session has ended or is ending. The queue drops the entry at its next check. */
         boolean over;
@@ -39,14 +39,14 @@ final class SessionExpiry {
             this.session = session;
             this.timeoutNanos = timeoutNanos;
             this.at = at;
-            this.lookAt = at + timeoutNanos;
+            this.checkAt = at + timeoutNanos;
         }
     }
 
     private final long pauseNanos;
     private final Map<Long, Heard> sessions = new HashMap<>();
-    private final PriorityQueue<Heard> looks = new PriorityQueue<>(Comparator.comparingLong(heard -> heard.lookAt));
-    private long lastLook;
+    private final PriorityQueue<Heard> checks = new PriorityQueue<>(Comparator.comparingLong(heard -> heard.checkAt));
+    private long lastCheck;
 
     /** The time that pauses took beyond what counts as silence. It is subtracted from all other times. */
     private long pausedNanos;
@@ -59,7 +59,7 @@ final class SessionExpiry {
      */
     SessionExpiry(long pauseNanos, long nowNanos) {
         this.pauseNanos = pauseNanos;
-        this.lastLook = nowNanos;
+        this.lastCheck = nowNanos;
     }
 
     /** Begins to track a session that was just opened, or that a new leader has found in the state. */
@@ -67,7 +67,7 @@ final class SessionExpiry {
         closed(session);
         Heard heard = new Heard(session, timeoutNanos, listeningTime(nowNanos));
         sessions.put(session, heard);
-        looks.add(heard);
+        checks.add(heard);
     }
 
     void closed(long session) {
@@ -102,33 +102,33 @@ final class SessionExpiry {
     }
 
     /** Reports each session that was silent for more than its timeout, once. */
-    void look(long nowNanos, LongConsumer expired) {
+    void expireSilent(long nowNanos, LongConsumer expired) {
         long now = listeningTime(nowNanos);
-        for (Heard next = looks.peek(); next != null && now - next.lookAt > 0; next = looks.peek()) {
-            looks.remove();
+        for (Heard next = checks.peek(); next != null && now - next.checkAt > 0; next = checks.peek()) {
+            checks.remove();
             if (!next.over) {
-                lookAt(next, now, expired);
+                check(next, now, expired);
             }
         }
     }
 
     /** Returns the time without the pauses. The first call after a pause detects it. */
     private long listeningTime(long nowNanos) {
-        long since = nowNanos - lastLook;
-        lastLook = nowNanos;
+        long since = nowNanos - lastCheck;
+        lastCheck = nowNanos;
         if (since > pauseNanos) {
             pausedNanos += since - pauseNanos;
         }
         return nowNanos - pausedNanos;
     }
 
-    private void lookAt(Heard heard, long now, LongConsumer expired) {
-        heard.lookAt = heard.at + heard.timeoutNanos;
-        if (now - heard.lookAt > 0) {
+    private void check(Heard heard, long now, LongConsumer expired) {
+        heard.checkAt = heard.at + heard.timeoutNanos;
+        if (now - heard.checkAt > 0) {
             heard.over = true;
             expired.accept(heard.session);
         } else {
-            looks.add(heard);
+            checks.add(heard);
         }
     }
 }

@@ -30,10 +30,10 @@ final class SnapshotReceiver {
 
     private final Logger log;
     private final Member member;
-    private final Links links;
+    private final PeerLinks links;
     private final HeapBudget heap;
 
-    private long connection = Links.NONE;
+    private long connection = PeerLinks.NONE;
     private List<byte[]> chunks = new ArrayList<>();
     private long bytes;
     private boolean isComplete;
@@ -45,7 +45,7 @@ final class SnapshotReceiver {
     private int pause;
     private boolean isTooLarge;
 
-    SnapshotReceiver(Logger log, Member member, Links links) {
+    SnapshotReceiver(Logger log, Member member, PeerLinks links) {
         this.log = log;
         this.member = member;
         this.links = links;
@@ -99,7 +99,7 @@ final class SnapshotReceiver {
     }
 
     private void clear() {
-        connection = Links.NONE;
+        connection = PeerLinks.NONE;
         chunks = new ArrayList<>();
         bytes = 0;
         isComplete = false;
@@ -137,7 +137,7 @@ final class SnapshotReceiver {
     }
 
     void tick() {
-        if (connection != Links.NONE && links.memberAt(connection) == 0) {
+        if (connection != PeerLinks.NONE && links.memberAt(connection) == 0) {
             clear();
         }
         isTooLarge &= !member.isServing();

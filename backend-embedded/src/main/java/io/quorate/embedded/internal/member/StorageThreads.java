@@ -1,6 +1,6 @@
 package io.quorate.embedded.internal.member;
 
-import io.quorate.embedded.internal.transport.Driving;
+import io.quorate.embedded.internal.transport.LoopDriver;
 import io.quorate.internal.EscapingLogger;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,15 +18,15 @@ final class StorageThreads implements DurableStore.Runner {
     private static final Logger log = EscapingLogger.of(StorageThreads.class);
 
     private final int member;
-    private final Driving driving;
+    private final LoopDriver loopDriver;
 
     // Confined to the storage's thread.
     private final List<Thread> snapshots = new ArrayList<>();
     private boolean promised;
 
-    StorageThreads(int member, Driving driving) {
+    StorageThreads(int member, LoopDriver loopDriver) {
         this.member = member;
-        this.driving = driving;
+        this.loopDriver = loopDriver;
     }
 
     @Override
@@ -48,7 +48,7 @@ final class StorageThreads implements DurableStore.Runner {
                 opened.perform();
                 if (promised) {
                     promised = false;
-                    driving.helpBriefly();
+                    loopDriver.helpBriefly();
                 }
             } catch (InterruptedException e) {
                 log.warn("the storage of member {} was interrupted and continues", member);
@@ -62,7 +62,7 @@ final class StorageThreads implements DurableStore.Runner {
     @Override
     public void beforeReporting(boolean idle) {
         if (idle) {
-            driving.promiseHelp();
+            loopDriver.promiseHelp();
         }
         promised = idle;
     }

@@ -24,10 +24,11 @@
  *
  * <ul>
  *   <li>{@code Inbox} takes events from other threads. Those threads use no other class here.
- *   <li>{@code Links} holds the connections, and receives what arrives on them.
- *   <li>{@code Protocol} steps the core and carries out its effects, with {@code Transfers} for members that lag, and
- *       {@code SnapshotReceiver} if this one does. {@code Replica} holds the state, and {@code Snapshots} saves it.
- *   <li>{@code Serving} serves the sessions of this member and, at the leader, uses {@code LeaderDuties} for all
+ *   <li>{@code PeerLinks} holds the connections, and receives what arrives on them.
+ *   <li>{@code Protocol} steps the core and carries out its effects, with {@code CatchUpTransfers} for members that
+ *       lag, and {@code SnapshotReceiver} if this one does. {@code Replica} holds the state, and {@code Snapshots}
+ *       saves it.
+ *   <li>{@code SessionService} serves the sessions of this member and, at the leader, uses {@code LeaderDuties} for all
  *       members. Both forget everything when the epoch ends.
  *   <li>{@code MemberStore} holds the log and the snapshots. It has two implementations, in memory and on a disk.
  * </ul>

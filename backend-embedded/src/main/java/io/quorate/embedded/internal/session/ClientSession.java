@@ -61,7 +61,7 @@ public final class ClientSession implements Session {
     final FrontEnd frontEnd;
     final ClosableEventLoop eventLoop;
     final Namespace namespace;
-    final PublishedState state;
+    final VisibleSessionState state;
 
     /** Tracks until when the session is certain to live, which is the deadline of its leases. */
     final SessionProof renewal;
@@ -82,7 +82,7 @@ public final class ClientSession implements Session {
         this.options = options;
         this.namespace = new Namespace(options.namespace());
         this.id = new SessionId(id);
-        this.state = new PublishedState(toString());
+        this.state = new VisibleSessionState(toString());
         this.renewal = new SessionProof(options.timeout(), sentNanos);
         this.share = frontEnd.admission.newShare();
         this.core = new SessionCore(this);

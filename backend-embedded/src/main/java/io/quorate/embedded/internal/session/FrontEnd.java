@@ -131,7 +131,7 @@ public final class FrontEnd {
         List<Member> running = members.get();
         long version = 0;
         for (Member member : running) {
-            version += member.serving().version();
+            version += member.sessionService().version();
         }
         // The version of each member only grows, but one that was started again begins at 0.
         if (version != seenVersion || !running.equals(seenMembers)) {

@@ -2,7 +2,7 @@ package io.quorate.embedded.internal.session;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.embedded.internal.member.Member;
-import io.quorate.embedded.internal.member.Serving;
+import io.quorate.embedded.internal.member.SessionService;
 import io.quorate.embedded.internal.tree.RegisteredWatch;
 import io.quorate.embedded.internal.tree.StateMachine;
 import io.quorate.embedded.internal.tree.txn.Result;
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
  *
  * <p>Confined to the ensemble's loop.
  */
-final class SessionLink implements Serving.Client {
+final class SessionLink implements SessionService.Client {
 
     private static final Logger log = EscapingLogger.of(SessionLink.class);
 
@@ -59,7 +59,7 @@ final class SessionLink implements Serving.Client {
     /** The last write that was answered. Each request names it, so that the members can forget the results up to it. */
     private long acknowledged;
 
-    private @Nullable Serving member;
+    private @Nullable SessionService member;
 
     /** Counts the connections, so that callbacks of an earlier one can be ignored. */
     private int connection;
@@ -91,7 +91,7 @@ final class SessionLink implements Serving.Client {
 
     /** Connects to a member that serves sessions. */
     void attach(Member to) {
-        Serving next = to.requireServing();
+        SessionService next = to.requireServing();
         next.attach(session, this);
         member = next;
         dropped = false;
@@ -102,7 +102,7 @@ final class SessionLink implements Serving.Client {
      * one.
      */
     boolean detach() {
-        Serving old = member;
+        SessionService old = member;
         if (old == null) {
             return false;
         }
@@ -120,17 +120,17 @@ final class SessionLink implements Serving.Client {
     }
 
     /** Returns the member that serves the session, or {@code null} if none does. */
-    private @Nullable Serving serving() {
+    private @Nullable SessionService sessionService() {
         return dropped ? null : member;
     }
 
     boolean isAttached() {
-        return serving() != null;
+        return sessionService() != null;
     }
 
     /** Returns whether the member serves the session in an epoch that is not over. */
     boolean isCurrent(long newestEpoch) {
-        Serving present = serving();
+        SessionService present = sessionService();
         return present != null && present.epoch() >= newestEpoch;
     }
 
@@ -140,8 +140,8 @@ final class SessionLink implements Serving.Client {
     }
 
     /** Returns the member that serves the session, or {@code null} if none does or a test lets the message get lost. */
-    private @Nullable Serving reach() {
-        Serving to = serving();
+    private @Nullable SessionService reach() {
+        SessionService to = sessionService();
         return to != null && arrives(Interference.Message.OTHER) ? to : null;
     }
 
@@ -157,7 +157,7 @@ final class SessionLink implements Serving.Client {
 
     /** Sends a sign of life. {@code onConfirmed} runs when a quorum has confirmed the leader that got it. */
     void touch(Runnable onConfirmed) {
-        Serving to = reach();
+        SessionService to = reach();
         if (to != null) {
             to.joinRound(session, index -> {}, whileConnected(() -> {
                 if (arrives(Interference.Message.OTHER)) {
@@ -168,7 +168,7 @@ final class SessionLink implements Serving.Client {
     }
 
     void closeSession() {
-        Serving to = reach();
+        SessionService to = reach();
         if (to != null) {
             to.closeSession(session, whileConnected(this::onGone));
         }
@@ -177,7 +177,7 @@ final class SessionLink implements Serving.Client {
     /** Begins a watch; returns the state that its changes follow, or {@code null} if no member hears of it. */
     @Nullable
     StateMachine watch(RegisteredWatch watcher) {
-        Serving to = reach();
+        SessionService to = reach();
         if (to == null) {
             return null;
         }
@@ -186,7 +186,7 @@ final class SessionLink implements Serving.Client {
     }
 
     void unwatch(RegisteredWatch watcher) {
-        Serving to = serving();
+        SessionService to = sessionService();
         if (to != null) {
             to.watches().remove(watcher);
         }
@@ -195,7 +195,7 @@ final class SessionLink implements Serving.Client {
     /** Returns the member's state, or {@code null} if the session is not connected. */
     @Nullable
     StateMachine state() {
-        Serving to = reach();
+        SessionService to = reach();
         return to == null ? null : see(to.state());
     }
 
@@ -219,7 +219,9 @@ final class SessionLink implements Serving.Client {
 
     /** Sends the waiting operations in order, as far as the window and earlier reads allow. */
     void pump() {
-        for (Serving to = serving(); to != null && hasWindow(to) && !waiting.isEmpty(); to = serving()) {
+        for (SessionService to = sessionService();
+                to != null && hasWindow(to) && !waiting.isEmpty();
+                to = sessionService()) {
             SessionOperation<?> next = waiting.element();
             if (next instanceof SessionOperation.Writing<?> write && followsReadOfSameKey(write)) {
                 return;
@@ -253,7 +255,7 @@ final class SessionLink implements Serving.Client {
     }
 
     /** Returns whether the members can take more before they have answered. */
-    private boolean hasWindow(Serving to) {
+    private boolean hasWindow(SessionService to) {
         return sent.size() + captured.size() < WINDOW && bytesInFlight <= to.windowBytes();
     }
 
@@ -266,7 +268,7 @@ final class SessionLink implements Serving.Client {
         return false;
     }
 
-    private void send(SessionOperation<?> operation, Serving to) {
+    private void send(SessionOperation<?> operation, SessionService to) {
         // The start of the loop's iteration saves a clock reading. An earlier time only shortens the session's lease.
         operation.begin(frontEnd.iterationNanos());
         bytesInFlight += operation.bytes;
@@ -284,7 +286,7 @@ final class SessionLink implements Serving.Client {
         }
     }
 
-    private void send(SessionOperation.Writing<?> write, Serving to) {
+    private void send(SessionOperation.Writing<?> write, SessionService to) {
         // A repeated write may already be applied. The member's state then has its answer.
         Optional<ValidationResult.Answer> known =
                 write.sends == 1 ? Optional.empty() : to.state().answer(session, write.number);
@@ -295,7 +297,7 @@ final class SessionLink implements Serving.Client {
         }
     }
 
-    private void send(SessionOperation.Reading<?> read, Serving to) {
+    private void send(SessionOperation.Reading<?> read, SessionService to) {
         // ANY accepts the member's present state. Other reads first get the index that they must show from the leader,
         // and then a quorum's confirmation that it still leads.
         if (read.mode == Read.ANY) {
@@ -322,7 +324,7 @@ final class SessionLink implements Serving.Client {
     @Override
     public void onApplied(long operation, long index, Result result) {
         SessionOperation.Writing<?> write = withoutResult(operation);
-        Serving from = serving();
+        SessionService from = sessionService();
         if (write != null && from != null) {
             write.applied(index, result, from.state());
         }
@@ -332,13 +334,13 @@ final class SessionLink implements Serving.Client {
     @Override
     public void onAnswered(long operation, long index, Result result) {
         SessionOperation.Writing<?> write = withoutResult(operation);
-        Serving from = serving();
+        SessionService from = sessionService();
         if (write != null && from != null && write.result == null) {
             answered(write, index, result, from);
         }
     }
 
-    private void answered(SessionOperation.Writing<?> write, long index, Result result, Serving from) {
+    private void answered(SessionOperation.Writing<?> write, long index, Result result, SessionService from) {
         write.answered(index, result);
         from.wakeAt(index, session);
     }
@@ -355,7 +357,7 @@ final class SessionLink implements Serving.Client {
     /** Lets operations take their results as far as the state allows. */
     @Override
     public void onProgress() {
-        Serving from = serving();
+        SessionService from = sessionService();
         while (from != null && !sent.isEmpty() && sent.element().capture(from.state())) {
             captured.add(sent.remove());
         }

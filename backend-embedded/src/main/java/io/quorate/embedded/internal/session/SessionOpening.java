@@ -73,7 +73,7 @@ final class SessionOpening {
         if (over) {
             return;
         }
-        if (asked == null || asked.serving().version() != askedVersion || frontEnd.hasNoMemberToWaitFor()) {
+        if (asked == null || asked.sessionService().version() != askedVersion || frontEnd.hasNoMemberToWaitFor()) {
             if (future.isDone() || backend.closed) {
                 fail(new CancellationException());
                 return;
@@ -95,7 +95,7 @@ final class SessionOpening {
             frontEnd.random.nextBytes(password);
             firstSentNanos = frontEnd.ticker.nanos();
         }
-        askedVersion = member.serving().version();
+        askedVersion = member.sessionService().version();
         member.requireServing()
                 .control(
                         new Request.OpenSession(

@@ -160,7 +160,7 @@ abstract class SessionOperation<T extends @Nullable Object> {
         void applied(long at, Result outcome, StateMachine state) {
             applied = true;
             answered(at, outcome);
-            look(state);
+            readEffect(state);
         }
 
         /** The outcome is known, and true from an index on. */
@@ -174,12 +174,12 @@ abstract class SessionOperation<T extends @Nullable Object> {
             if (result == null || index > state.appliedIndex()) {
                 return false;
             }
-            look(state);
+            readEffect(state);
             return true;
         }
 
         /** Reads what the caller needs from the first state that shows the effect. */
-        void look(StateMachine state) {}
+        void readEffect(StateMachine state) {}
 
         abstract Request.Operation request(long session, long acknowledged);
 
@@ -347,7 +347,7 @@ abstract class SessionOperation<T extends @Nullable Object> {
 
         /** Lists the tickets ahead once, from the first state with the new tickets. Later states may lack them. */
         @Override
-        void look(StateMachine state) {
+        void readEffect(StateMachine state) {
             if (ahead.isEmpty() && result instanceof Result.Created) {
                 for (Key queue : absolute) {
                     if (listsAhead && foreign == null) {

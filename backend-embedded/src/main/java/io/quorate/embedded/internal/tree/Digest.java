@@ -4,7 +4,7 @@ import static io.quorate.embedded.internal.tree.txn.Hashes.mix;
 import static io.quorate.embedded.internal.tree.txn.Hashes.text;
 
 import io.quorate.embedded.internal.tree.codec.AnswerCodec;
-import io.quorate.embedded.internal.zab.Roster;
+import io.quorate.embedded.internal.zab.MembershipState;
 import io.quorate.embedded.internal.zab.ZabConfig;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -98,7 +98,7 @@ final class Digest {
     }
 
     /** Returns the hash of what the log says about an ensemble, 0 if it has changed nothing. */
-    static long roster(Roster roster) {
+    static long roster(MembershipState roster) {
         String members = roster.members().text();
         long sum = members.isEmpty() ? 0 : text(K12, members);
         sum += roster.format() == ZabConfig.OLDEST_FORMAT ? 0 : mix(roster.format() * K12 + K11);

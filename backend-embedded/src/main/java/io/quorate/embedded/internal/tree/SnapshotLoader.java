@@ -10,7 +10,7 @@ import io.quorate.embedded.internal.tree.txn.Paths;
 import io.quorate.embedded.internal.tree.txn.TreeLimits;
 import io.quorate.embedded.internal.tree.txn.Txn;
 import io.quorate.embedded.internal.zab.MemberList;
-import io.quorate.embedded.internal.zab.Roster;
+import io.quorate.embedded.internal.zab.MembershipState;
 import io.quorate.embedded.internal.zab.ZabConfig;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -73,7 +73,7 @@ public final class SnapshotLoader {
         // The records of nodes that changed during the snapshot came out of turn.
         unsorted.forEach(Children::sort);
         count();
-        StateMachine state = new StateMachine(index, tree, sessions, new Roster(members, disks, format));
+        StateMachine state = new StateMachine(index, tree, sessions, new MembershipState(members, disks, format));
         if (state.digest() != digest) {
             throw new MalformedDataException(
                     "the digest of the snapshot at index " + index + " does not match its header");

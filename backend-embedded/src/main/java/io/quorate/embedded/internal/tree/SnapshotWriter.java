@@ -4,7 +4,7 @@ import io.quorate.embedded.internal.tree.codec.AccessListCodec;
 import io.quorate.embedded.internal.tree.codec.AnswerCodec;
 import io.quorate.embedded.internal.tree.codec.BinaryOutput;
 import io.quorate.embedded.internal.tree.codec.TxnCodec;
-import io.quorate.embedded.internal.zab.Roster;
+import io.quorate.embedded.internal.zab.MembershipState;
 import io.quorate.embedded.internal.zab.ZabConfig;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,7 +172,7 @@ public final class SnapshotWriter implements AutoCloseable {
         output.octet(VERSION);
         output.number(index);
         output.fixed(state.digest());
-        Roster roster = state.roster();
+        MembershipState roster = state.roster();
         roster.disks().forEach((member, disk) -> {
             output.octet(DISK);
             output.number(member);

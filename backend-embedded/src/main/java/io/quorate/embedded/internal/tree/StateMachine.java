@@ -12,7 +12,7 @@ import io.quorate.embedded.internal.tree.txn.Paths;
 import io.quorate.embedded.internal.tree.txn.Request;
 import io.quorate.embedded.internal.tree.txn.Txn;
 import io.quorate.embedded.internal.tree.txn.ValidationResult;
-import io.quorate.embedded.internal.zab.Roster;
+import io.quorate.embedded.internal.zab.MembershipState;
 import io.quorate.spi.Listing;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Snapshot;
@@ -42,7 +42,7 @@ public final class StateMachine {
 
     final ZnodeTree tree;
     final SessionTable sessions;
-    private Roster roster;
+    private MembershipState roster;
     private long appliedIndex;
     /** Counts the snapshots. Each marks the nodes that it has written with its number. */
     private int snapshots;
@@ -52,11 +52,11 @@ public final class StateMachine {
 
     /** Creates the state at index 0, which contains the root and no session. */
     public StateMachine() {
-        this(0, new ZnodeTree(), new SessionTable(), Roster.EMPTY);
+        this(0, new ZnodeTree(), new SessionTable(), MembershipState.EMPTY);
         tree.add(tree.root);
     }
 
-    StateMachine(long appliedIndex, ZnodeTree tree, SessionTable sessions, Roster roster) {
+    StateMachine(long appliedIndex, ZnodeTree tree, SessionTable sessions, MembershipState roster) {
         this.appliedIndex = appliedIndex;
         this.tree = tree;
         this.sessions = sessions;
@@ -92,7 +92,7 @@ public final class StateMachine {
     }
 
     /** Replaces what the log says about the ensemble. Call this right after the record that changes it was applied. */
-    public void setRoster(Roster changed) {
+    public void setRoster(MembershipState changed) {
         roster = changed;
     }
 
@@ -183,7 +183,7 @@ public final class StateMachine {
     }
 
     /** Returns the ensemble's members, disks and format. The state keeps them, because old records are deleted. */
-    public Roster roster() {
+    public MembershipState roster() {
         return roster;
     }
 

@@ -11,7 +11,8 @@ package io.quorate.embedded.internal.zab;
  *     content.
  * @param roster the members and their admitted disks according to the snapshot and the whole log after it
  */
-public record DurableState(EpochPromise promise, History history, LogPoint snapshot, long disk, Roster roster) {
+public record DurableState(
+        EpochPromise promise, History history, LogPoint snapshot, long disk, MembershipState roster) {
 
     /** Checks that the log continues the snapshot. */
     public DurableState {

@@ -113,7 +113,7 @@ final class Following extends Role {
             if (joins) {
                 peer.avoid(leader);
             }
-            peer.look(0);
+            peer.startElection(0);
         }
     }
 
@@ -181,7 +181,7 @@ final class Following extends Role {
         answer(sender, m, LogPoint.GENESIS, promise.voter());
         boolean declines = m.role() == RoleName.LOOKING && m.vote().member() != leader();
         if (sender == leader && declines && epoch == 0) {
-            peer.look(0);
+            peer.startElection(0);
         }
     }
 
@@ -192,7 +192,7 @@ final class Following extends Role {
             if (epoch == 0) {
                 sendFollowerInfo();
             } else {
-                peer.look(0);
+                peer.startElection(0);
             }
         }
     }
@@ -200,7 +200,7 @@ final class Following extends Role {
     @Override
     void onConnectionDown(int member) {
         if (member == leader) {
-            peer.look(0);
+            peer.startElection(0);
         }
     }
 
@@ -232,7 +232,7 @@ final class Following extends Role {
         }
         if (state.history().end().isAfter(m.end())) {
             // This log is more recent than the leader's, and may admit this disk. So do not halt.
-            peer.look(0);
+            peer.startElection(0);
         } else {
             peer.replaced(state.disk(), m.disk());
         }
@@ -244,7 +244,7 @@ final class Following extends Role {
             return;
         }
         peer.out().excluded(m.reason());
-        peer.look(0);
+        peer.startElection(0);
     }
 
     private void onLeaderInfo(int sender, Message.LeaderInfo m) {
@@ -253,7 +253,7 @@ final class Following extends Role {
             return;
         }
         if (m.epoch() < promise.epoch()) {
-            peer.look(0);
+            peer.startElection(0);
             return;
         }
         epoch = m.epoch();
@@ -470,7 +470,7 @@ final class Following extends Role {
 
     private void onHandOver(int sender, Message.HandOver m) {
         if (isFromLeader(sender, m, m.epoch(), Phase.BROADCAST)) {
-            peer.look(m.successor());
+            peer.startElection(m.successor());
         }
     }
 

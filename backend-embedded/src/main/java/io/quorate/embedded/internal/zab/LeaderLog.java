@@ -22,7 +22,7 @@ final class LeaderLog {
     /** The point of the newest snapshot, which a learner gets if the log cannot bring it up to date. */
     private LogPoint snapshot;
 
-    private Roster roster;
+    private MembershipState roster;
     private StorageCompletion.DurableIndex durable;
 
     /** Records of the current step. */
@@ -54,7 +54,7 @@ final class LeaderLog {
     }
 
     /** Returns the members and disks that count, including changes that are not yet durable or committed. */
-    Roster roster() {
+    MembershipState roster() {
         return roster;
     }
 

@@ -145,7 +145,7 @@ final class Leading extends Role {
     void tick() {
         dropSilentLearners();
         if (mustStepDown()) {
-            peer.look(0);
+            peer.startElection(0);
             return;
         }
         if (peer.now - heartbeatAt >= peer.config.heartbeatTicks()) {
@@ -291,7 +291,7 @@ final class Leading extends Role {
     private void offerEpoch(Learner learner) {
         // A member that has promised a later epoch can never follow this one. A new election chooses a later epoch.
         if (chosenEpoch < learner.info.acceptedEpoch()) {
-            peer.look(0);
+            peer.startElection(0);
         } else {
             peer.send(learner.member, new Message.LeaderInfo(chosenEpoch, peer.config.incarnation()));
         }
@@ -337,7 +337,7 @@ final class Leading extends Role {
         if (peer.quorum().isReachedBy(counted)) {
             beginSynchronization();
         } else if (someAreAhead && !peer.quorum().isReachedBy(counted + awaited)) {
-            peer.look(0);
+            peer.startElection(0);
         }
     }
 
@@ -491,7 +491,7 @@ final class Leading extends Role {
     void handOver(Set<Integer> without) {
         if (phase != Phase.BROADCAST) {
             peer.out().handedOver(0);
-            peer.look(0);
+            peer.startElection(0);
             return;
         }
         handingOverSince = Math.min(handingOverSince, peer.now);
@@ -508,7 +508,7 @@ final class Leading extends Role {
             int id = ZabPeer.idOf(successor);
             learners.send(Learner.Stage.ACTIVE, new Message.HandOver(chosenEpoch, id));
             peer.out().handedOver(id);
-            peer.look(id);
+            peer.startElection(id);
         } else if (peer.quorum().members == 1
                 || !learners.mayBecomeQuorum()
                 || peer.now - handingOverSince > peer.config.electionTicks()) {

@@ -52,7 +52,7 @@ final class MemberChanges {
      *     not on the list
      */
     boolean mayFollow(int member, Message.FollowerInfo info, boolean established) {
-        Roster roster = log.roster();
+        MembershipState roster = log.roster();
         int id = ZabPeer.idOf(member);
         if (!members().members().containsKey(id)) {
             String reason = "is not on the ensemble's list of members: "
@@ -187,7 +187,7 @@ final class MemberChanges {
             }
         }
         if (common > log.roster().format()) {
-            log.append(RecordType.FORMAT, Roster.payloadOf(common), null);
+            log.append(RecordType.FORMAT, MembershipState.payloadOf(common), null);
         }
     }
 
@@ -196,7 +196,7 @@ final class MemberChanges {
     /** Logs the admission of a learner's disk, unless the disk counts or the leader has done so. */
     void proposeAdmission(Learner learner) {
         if (learner.isActive() && !learner.voter && learner.admission == 0) {
-            Admission admission = new Admission(ZabPeer.idOf(learner.member), learner.info.disk());
+            AdmissionRecord admission = new AdmissionRecord(ZabPeer.idOf(learner.member), learner.info.disk());
             log.append(RecordType.ADMISSION, admission.payload(), null);
             learner.admission = log.lastIndex();
         }

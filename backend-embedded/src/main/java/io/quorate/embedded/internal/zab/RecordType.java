@@ -12,13 +12,16 @@ public enum RecordType {
     NEWLEADER(1),
     /** A transaction of the state machine. Its payload is opaque to the protocol and to the storage. */
     TXN(2),
-    /** A member returned with a new disk, which counts from now on. The payload is an {@link Admission}. */
+    /** A member returned with a new disk, which counts from now on. The payload is an {@link AdmissionRecord}. */
     ADMISSION(3),
     /**
      * The members of the ensemble have changed. The payload is the new {@link MemberList}, which counts from now on.
      */
     MEMBERS(4),
-    /** All members know a newer format, which counts from now on. The payload is its number, see {@link Roster}. */
+    /**
+     * All members know a newer format, which counts from now on. The payload is its number, see
+     * {@link MembershipState}.
+     */
     FORMAT(5);
 
     private final int code;

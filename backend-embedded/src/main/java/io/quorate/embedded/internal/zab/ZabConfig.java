@@ -16,7 +16,7 @@ import java.util.List;
  * @param finalizeTicks the time that an elected candidate waits for a better one, unless all members agree; may be 0
  * @param stallTicks a leader steps down if its storage makes no progress for this time
  * @param maxUncommitted a leader refuses proposals while more records than this are uncommitted
- * @param format the newest version of the log and message formats that this member knows, see {@link Roster}
+ * @param format the newest version of the log and message formats that this member knows, see {@link MembershipState}
  * @param raisesTo the newest format that this member lets the ensemble use when it leads
  */
 public record ZabConfig(

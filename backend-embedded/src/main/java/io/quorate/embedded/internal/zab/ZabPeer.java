@@ -172,7 +172,7 @@ public final class ZabPeer {
         } else if (event instanceof Event.StandAside e) {
             standsAside = e.aside();
             if (standsAside && role.name == RoleName.FOLLOWING) {
-                look(0);
+                startElection(0);
             }
         } else if (event instanceof Event.HandOver e) {
             role.handOver(e.unsuited());
@@ -279,7 +279,7 @@ public final class ZabPeer {
     // Transitions.
 
     /** Returns to the election, in which the member that the last leader named is preferred. 0 stands for none. */
-    void look(int successor) {
+    void startElection(int successor) {
         transition(new Looking(this, successor));
     }
 
@@ -334,7 +334,7 @@ public final class ZabPeer {
     }
 
     /** Replaces the quorum by the voters that this member's log names. */
-    void count(Roster roster) {
+    void count(MembershipState roster) {
         quorum = new Quorum(roster.members(config.members()).voters());
     }
 

@@ -1,7 +1,7 @@
 package io.quorate.embedded.internal.zookeeper;
 
 import io.quorate.embedded.internal.member.Member;
-import io.quorate.embedded.internal.member.Serving;
+import io.quorate.embedded.internal.member.SessionService;
 import io.quorate.embedded.internal.session.Interference;
 import io.quorate.embedded.internal.tree.SessionView;
 import io.quorate.embedded.internal.tree.txn.LimitKind;
@@ -421,7 +421,7 @@ final class ClientConnection {
 
     private long cost(int type, ByteBuffer unread) {
         return clients.member()
-                .map(member -> new Nodes(member.state(), identities.subtrees()))
+                .map(member -> new ClientTreeView(member.state(), identities.subtrees()))
                 .map(nodes -> ClientRead.cost(type, new RecordInput(unread.duplicate()), nodes))
                 .orElse(0L);
     }
@@ -431,7 +431,7 @@ final class ClientConnection {
         if (member.isEmpty()) {
             return ErrorCode.RUNTIME_INCONSISTENCY;
         }
-        Nodes nodes = new Nodes(member.get().state(), sender.subtrees());
+        ClientTreeView nodes = new ClientTreeView(member.get().state(), sender.subtrees());
         return new ClientRead(this, sender, clients.watches(), nodes).answer(type, input, output);
     }
 
@@ -451,7 +451,8 @@ final class ClientConnection {
         exchange.answer = write.refusal();
         Optional<Member> serving = clients.member();
         if (write.needsRoom()
-                && serving.filter(member -> member.serving().refusesWrites()).isPresent()) {
+                && serving.filter(member -> member.sessionService().refusesWrites())
+                        .isPresent()) {
             // A server whose disk is full does not answer at all.
             exchange.answer = output -> ErrorCode.SYSTEM_ERROR;
             warn("disk", "the disks of the members are full; delete nodes or add space");
@@ -534,14 +535,14 @@ final class ClientConnection {
      */
     private void submit(Request batch, Consumer<Result> outcome) {
         heardNanos = clients.ensemble().iterationNanos();
-        Serving serving = clients.member().map(Member::requireServing).orElse(null);
-        if (serving == null) {
+        SessionService service = clients.member().map(Member::requireServing).orElse(null);
+        if (service == null) {
             end();
             return;
         }
         long weight = batch.weight();
-        clients.window().sent(weight, serving.windowBytes() / 2);
-        serving.control(batch, (index, result) -> {
+        clients.window().sent(weight, service.windowBytes() / 2);
+        service.control(batch, (index, result) -> {
             run(() -> {
                 if (result instanceof Result.LimitExceeded exceeded && exceeded.limit() == LimitKind.WAITING_BYTES) {
                     endAt(LimitLog.Reached.of(exceeded));
@@ -556,7 +557,7 @@ final class ClientConnection {
     }
 
     /** Asks the leader. The reply is dropped if the connection has ended by then. */
-    private void control(Request request, Serving.Reply reply) {
+    private void control(Request request, SessionService.Reply reply) {
         clients.member()
                 .ifPresentOrElse(
                         member -> member.requireServing()

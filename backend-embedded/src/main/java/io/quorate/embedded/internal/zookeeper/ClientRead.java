@@ -26,14 +26,14 @@ final class ClientRead {
     private final ClientConnection client;
     private final Identities identities;
     private final PortWatches watches;
-    private final Nodes nodes;
+    private final ClientTreeView nodes;
 
     /**
      * Creates the handler of one request.
      *
      * @param identities the client's identities when it sent the request, and the subtrees to which they admit it
      */
-    ClientRead(ClientConnection client, Identities identities, PortWatches watches, Nodes nodes) {
+    ClientRead(ClientConnection client, Identities identities, PortWatches watches, ClientTreeView nodes) {
         this.client = client;
         this.identities = identities;
         this.watches = watches;
@@ -66,7 +66,7 @@ final class ClientRead {
      * Estimates the work of a read in the bytes that it examines. A read that may visit many nodes counts as the
      * largest reply.
      */
-    static long cost(int type, RecordInput input, Nodes nodes) {
+    static long cost(int type, RecordInput input, ClientTreeView nodes) {
         return switch (type) {
             case OpCode.MULTI_READ,
                     OpCode.GET_EPHEMERALS,
@@ -81,7 +81,7 @@ final class ClientRead {
         };
     }
 
-    private static long cost(RecordInput input, Nodes nodes, ToLongFunction<Stat> content) {
+    private static long cost(RecordInput input, ClientTreeView nodes, ToLongFunction<Stat> content) {
         try {
             String path = input.text();
             return nodes.stat(path)

@@ -4,7 +4,6 @@ import io.quorate.Bytes;
 import io.quorate.embedded.internal.tree.ChangedNode;
 import io.quorate.embedded.internal.tree.Stat;
 import io.quorate.embedded.internal.tree.txn.AccessList;
-import io.quorate.embedded.internal.tree.txn.AdapterNodes;
 import io.quorate.embedded.internal.tree.txn.CreateMode;
 import io.quorate.embedded.internal.tree.txn.MalformedDataException;
 import io.quorate.embedded.internal.tree.txn.NodeChange;
@@ -12,6 +11,7 @@ import io.quorate.embedded.internal.tree.txn.NodeKind;
 import io.quorate.embedded.internal.tree.txn.Result;
 import io.quorate.embedded.internal.tree.txn.TreeLimits;
 import io.quorate.embedded.internal.tree.txn.TreeOp;
+import io.quorate.embedded.internal.tree.txn.ZooKeeperBackendNodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -131,7 +131,7 @@ final class ClientWrite {
             case OpCode.DELETE -> {
                 String path = input.text();
                 int version = input.int32();
-                if (path.equals("/") || Nodes.PREDEFINED.containsKey(path) || path.indexOf('/') < 0) {
+                if (path.equals("/") || ClientTreeView.PREDEFINED.containsKey(path) || path.indexOf('/') < 0) {
                     yield new Item(type, ErrorCode.BAD_ARGUMENTS);
                 }
                 yield NodePath.isValid(path)
@@ -255,7 +255,8 @@ final class ClientWrite {
         if (result instanceof Result.LimitExceeded exceeded
                 && exceeded.limit().isOfWholeState()
                 && items.stream()
-                        .anyMatch(item -> AdapterNodes.contains(item.op().path()))) {
+                        .anyMatch(
+                                item -> ZooKeeperBackendNodes.contains(item.op().path()))) {
             // The write touches the bookkeeping nodes of Quorate's own ZooKeeper client. Only that client gets this
             // code: others may predate ZooKeeper 3.7, and not know it.
             return failed(0, ErrorCode.QUOTA_EXCEEDED);
@@ -295,7 +296,7 @@ final class ClientWrite {
             output.text(path);
         }
         if (type != OpCode.CREATE) {
-            output.stat(path.equals("/") ? Nodes.withZooKeepers(stat.orElseThrow()) : stat.orElseThrow());
+            output.stat(path.equals("/") ? ClientTreeView.withZooKeepers(stat.orElseThrow()) : stat.orElseThrow());
         }
     }
 

@@ -109,14 +109,15 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
     }
 
     private WatchListing watchListing(Member member) {
-        Nodes nodes = new Nodes(member.state(), caller.identities().subtrees());
+        ClientTreeView nodes =
+                new ClientTreeView(member.state(), caller.identities().subtrees());
         return new WatchListing(clients.watches().tables(), path -> mayFind(path, nodes));
     }
 
     /** Lists the sessions of the clients of ports, and those of their nodes that the caller could list and read. */
     private String sessions(Member member) {
         Identities identities = caller.identities();
-        Nodes nodes = new Nodes(member.state(), identities.subtrees());
+        ClientTreeView nodes = new ClientTreeView(member.state(), identities.subtrees());
         StringBuilder sessions = new StringBuilder("SessionTracker dump:\n");
         StringBuilder owned = new StringBuilder("ephemeral nodes dump:\n");
         long examined = 0;
@@ -141,7 +142,7 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
     }
 
     /** Returns whether the caller may read a node and all nodes above it, whose children the path names. */
-    private boolean mayFind(String path, Nodes nodes) {
+    private boolean mayFind(String path, ClientTreeView nodes) {
         for (int end = path.length(); end >= 0; end = path.lastIndexOf('/', end - 1)) {
             String part = path.substring(0, Math.max(1, end));
             if (!caller.identities().mayRead(part, nodes.access(part))) {
@@ -241,7 +242,7 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
     }
 
     private static long nodeCount(Member member) {
-        return member.state().nodes() + Nodes.PREDEFINED.size();
+        return member.state().nodes() + ClientTreeView.PREDEFINED.size();
     }
 
     private static String mode(Member member) {

@@ -1,7 +1,7 @@
 package io.quorate.embedded.internal.zookeeper;
 
 import io.quorate.embedded.internal.member.Member;
-import io.quorate.embedded.internal.member.Serving;
+import io.quorate.embedded.internal.member.SessionService;
 import io.quorate.embedded.internal.tree.txn.NodeChange;
 import io.quorate.embedded.internal.tree.txn.Txn;
 import io.quorate.internal.EscapingLogger;
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * watches. It observes the member: each applied transaction fires watches, and the end of an epoch closes all
  * connections. Confined to the ensemble's loop, except for {@link #serves} and {@link #id}.
  */
-final class MemberClients implements Serving.Observer {
+final class MemberClients implements SessionService.Observer {
 
     private static final Logger log = EscapingLogger.of(MemberClients.class);
 
@@ -66,7 +66,7 @@ final class MemberClients implements Serving.Observer {
         this.settings = settings;
         this.resources = resources;
         this.window = new WriteWindow(resources.scheduler());
-        this.watches = new PortWatches(new EventWork(ensemble::iterationNanos));
+        this.watches = new PortWatches(new WatchEventBudget(ensemble::iterationNanos));
         this.scratch = new RecordOutput(resources.memory().maxReplyBytes());
         this.id = id;
         this.address = address;
@@ -117,7 +117,7 @@ final class MemberClients implements Serving.Observer {
         serving.filter(member -> member != observed).ifPresent(member -> {
             observed = member;
             window.clear();
-            member.serving().observe(this);
+            member.sessionService().observe(this);
         });
         // This call makes the state record its changed nodes from now on. Replies and events need them.
         serving.ifPresent(member -> member.state().changedNodes());
@@ -209,7 +209,7 @@ final class MemberClients implements Serving.Observer {
                         .session(session)
                         .filter(ClientConnection::owns)
                         .isPresent())
-                .ifPresent(member -> member.serving().expire(session));
+                .ifPresent(member -> member.sessionService().expire(session));
     }
 
     /** Closes the connection of a session, for a test. The session lives on. */

@@ -185,10 +185,10 @@ public final class PortServer implements AutoCloseable {
             selector.select();
             if (!selector.selectedKeys().isEmpty()) {
                 // After this promise, submitted tasks wake no other thread. helpBriefly() runs them on this one.
-                ensemble.driving().promiseHelp();
+                ensemble.loopDriver().promiseHelp();
                 selector.selectedKeys().forEach(this::handle);
                 selector.selectedKeys().clear();
-                ensemble.driving().helpBriefly();
+                ensemble.loopDriver().helpBriefly();
             }
         } catch (RuntimeException | Error e) {
             // Mostly the heap is full. Without a pause, a lasting failure would keep the thread busy.
@@ -202,7 +202,7 @@ public final class PortServer implements AutoCloseable {
         MemoryBudget memory = resources.memory();
         while (memory.isExceeded() && !closed) {
             ensemble.submit(memory::enforce);
-            ensemble.driving().helpBriefly();
+            ensemble.loopDriver().helpBriefly();
             if (memory.isExceeded()) {
                 LockSupport.parkNanos(this, MEMORY_PAUSE.toNanos());
             }

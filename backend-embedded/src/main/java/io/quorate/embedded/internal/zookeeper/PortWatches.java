@@ -15,8 +15,8 @@ import java.util.function.ToLongFunction;
  * Keeps the watches of the ZooKeeper clients of one member. It fires them when a transaction is applied, and handles
  * the requests that set, check and remove them. Confined to the ensemble's loop.
  *
- * <p>{@link EventWork} counts the work for events. Its {@code enforce} closes the clients that cause too much, which
- * removes their watches, so a client may end in the middle of a loop.
+ * <p>{@link WatchEventBudget} counts the work for events. Its {@code enforce} closes the clients that cause too much,
+ * which removes their watches, so a client may end in the middle of a loop.
  */
 final class PortWatches {
 
@@ -31,9 +31,9 @@ final class PortWatches {
 
     private final WatchTable data = new WatchTable();
     private final WatchTable children = new WatchTable();
-    private final EventWork work;
+    private final WatchEventBudget work;
 
-    PortWatches(EventWork work) {
+    PortWatches(WatchEventBudget work) {
         this.work = work;
     }
 
@@ -147,7 +147,7 @@ final class PortWatches {
      *
      * @param withPersistent whether the request also names persistent watches
      */
-    int set(RecordInput input, boolean withPersistent, ClientConnection client, Nodes nodes) {
+    int set(RecordInput input, boolean withPersistent, ClientConnection client, ClientTreeView nodes) {
         // The client's last index, then the paths of its watches on data, on missing nodes, and on children.
         long seen = input.int64();
         for (String path : input.texts()) {
@@ -175,7 +175,12 @@ final class PortWatches {
     }
 
     private static boolean sendMissed(
-            ClientConnection client, Nodes nodes, String path, long seen, ToLongFunction<Stat> index, int type) {
+            ClientConnection client,
+            ClientTreeView nodes,
+            String path,
+            long seen,
+            ToLongFunction<Stat> index,
+            int type) {
         Stat stat = nodes.stat(path).orElse(null);
         boolean missed = stat == null || index.applyAsLong(stat) > seen;
         if (missed) {

@@ -2,7 +2,7 @@ package io.quorate.embedded.internal.zookeeper;
 
 import io.quorate.embedded.internal.member.HeapBudget;
 import io.quorate.embedded.internal.member.Member;
-import io.quorate.embedded.internal.transport.Driving;
+import io.quorate.embedded.internal.transport.LoopDriver;
 import io.quorate.spi.BackendView;
 import java.time.Duration;
 import java.util.List;
@@ -47,5 +47,5 @@ public interface ServedEnsemble {
     void runAfter(Duration delay, Runnable task);
 
     /** Returns the means by which the port's thread runs the ensemble's loop. */
-    Driving driving();
+    LoopDriver loopDriver();
 }

@@ -20,8 +20,8 @@
  * <h2>Limits</h2>
  *
  * <p>The heap and the loop belong to the application. {@code MemoryBudget} bounds the memory of all connections,
- * {@code RequestScheduler} their time, {@code WriteWindow} their writes in flight, and {@code EventWork} the events of
- * one iteration. {@code LimitLog} names the limit that a client has reached.
+ * {@code RequestScheduler} their time, {@code WriteWindow} their writes in flight, and {@code WatchEventBudget} the
+ * events of one iteration. {@code LimitLog} names the limit that a client has reached.
  *
  * <h2>What always holds</h2>
  *

@@ -31,8 +31,8 @@ final class RecoveryTest {
         assertThatThrownBy(() -> start(disk.afterProcessDeath())).hasMessageContaining(reason);
     }
 
-    private void announce(UnfinishedChange.Kind kind, long index) throws IOException {
-        new MetaStore(disk, storage.meta()).write(storage.meta().withLog(0, new UnfinishedChange(kind, index)));
+    private void announce(UnfinishedFileChange.Kind kind, long index) throws IOException {
+        new MetaStore(disk, storage.meta()).write(storage.meta().withLog(0, new UnfinishedFileChange(kind, index)));
     }
 
     /** Adds a snapshot of another history. */
@@ -93,7 +93,7 @@ final class RecoveryTest {
     void installationReplacesTheLogAndOlderSnapshots() throws IOException {
         Given.takeSnapshot(storage, 5);
         LogPoint received = addSnapshot(Given.clusterMember(), 9);
-        announce(UnfinishedChange.Kind.INSTALLATION, 9);
+        announce(UnfinishedFileChange.Kind.INSTALLATION, 9);
 
         MemberStorage started = start(disk.afterProcessDeath());
 
@@ -107,7 +107,7 @@ final class RecoveryTest {
 
     @Test
     void truncationOfAllRecordsKeepsOneSegment() throws IOException {
-        announce(UnfinishedChange.Kind.TRUNCATION, 0);
+        announce(UnfinishedFileChange.Kind.TRUNCATION, 0);
         SimulatedDisk after = disk.afterProcessDeath();
 
         assertThat(start(after).report().repairs().toString())
@@ -119,7 +119,7 @@ final class RecoveryTest {
     void announcementIsDurableBeforeAStartActsOnIt() throws IOException {
         storage.close();
         disk.lieInForceWhen(() -> true);
-        announce(UnfinishedChange.Kind.TRUNCATION, 3);
+        announce(UnfinishedFileChange.Kind.TRUNCATION, 3);
         SimulatedDisk after = disk.afterProcessDeath();
         after.failWriteWhen(() -> !after.list().contains(Names.segment(8)));
         assertThatThrownBy(() -> start(after)).isInstanceOf(StorageFailedException.class);

@@ -2,8 +2,8 @@ package io.quorate.embedded.internal.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.internal.transport.Driving;
 import io.quorate.embedded.internal.transport.InMemoryNetwork;
+import io.quorate.embedded.internal.transport.LoopDriver;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +25,7 @@ final class DiskGuardTest {
 
     private Member start(int id, UnaryOperator<MemberStore> storage) {
         MemberSettings settings = TestSettings.of(id, List.of(1, 2, 3));
-        MemberSlot slot = slots.computeIfAbsent(id, absent -> new MemberSlot(id, null, 1, Driving.NONE));
+        MemberSlot slot = slots.computeIfAbsent(id, absent -> new MemberSlot(id, null, 1, LoopDriver.NONE));
         slot.start(settings, network, storage, () -> {});
         Member member = slot.member().orElseThrow();
         members.add(member);

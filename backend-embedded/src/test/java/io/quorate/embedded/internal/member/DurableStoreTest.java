@@ -13,8 +13,8 @@ import io.quorate.embedded.internal.zab.Event;
 import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.LogRecord;
 import io.quorate.embedded.internal.zab.MemberList;
+import io.quorate.embedded.internal.zab.MembershipState;
 import io.quorate.embedded.internal.zab.RecordType;
-import io.quorate.embedded.internal.zab.Roster;
 import io.quorate.embedded.internal.zab.ZabConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -108,7 +108,10 @@ final class DurableStoreTest {
             store.install(
                     1,
                     new MemberStore.Received(
-                            new LogPoint(1, 40, 123), 78, Roster.EMPTY, List.of(new byte[1_000], new byte[500])));
+                            new LogPoint(1, 40, 123),
+                            78,
+                            MembershipState.EMPTY,
+                            List.of(new byte[1_000], new byte[500])));
             work();
             store.close();
             work();
@@ -234,7 +237,7 @@ final class DurableStoreTest {
             run.store.truncate(1, 9);
         } else {
             LogPoint point = new LogPoint(1, 40, 123);
-            run.store.install(1, new MemberStore.Received(point, 78, Roster.EMPTY, List.of(new byte[100])));
+            run.store.install(1, new MemberStore.Received(point, 78, MembershipState.EMPTY, List.of(new byte[100])));
         }
 
         run.store.readRecords(1, 10, 1, read::add);
@@ -301,7 +304,8 @@ final class DurableStoreTest {
 
         if (installs) {
             LogPoint received = new LogPoint(1, 40, 123);
-            run.store.install(1, new MemberStore.Received(received, 78, Roster.EMPTY, List.of(new byte[100_000])));
+            run.store.install(
+                    1, new MemberStore.Received(received, 78, MembershipState.EMPTY, List.of(new byte[100_000])));
         } else {
             run.store.append(1, run.records(10, 10_000));
         }

@@ -12,7 +12,7 @@ import io.quorate.embedded.internal.log.snapshot.SnapshotInfo;
 import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.LogRecord;
 import io.quorate.embedded.internal.zab.MemberList;
-import io.quorate.embedded.internal.zab.Roster;
+import io.quorate.embedded.internal.zab.MembershipState;
 import io.quorate.embedded.internal.zab.ZabConfig;
 import java.io.IOException;
 import java.util.List;
@@ -98,9 +98,10 @@ final class EnsembleDirectoryTest {
     void firstVotersCountUntilTheLogNamesOthers() throws IOException {
         try (EnsembleDirectory directory = disks.openWhole(3);
                 StoredMember member = new StoredMember(directory, 1)) {
-            member.recovery.note(member.storage, Roster.EMPTY);
+            member.recovery.note(member.storage, MembershipState.EMPTY);
             assertThatThrownBy(() -> disks.openWhole(1)).hasMessageContaining("3 members, but 1 were asked for");
-            member.recovery.note(member.storage, new Roster(MemberList.of(PAIR), Map.of(), ZabConfig.OLDEST_FORMAT));
+            member.recovery.note(
+                    member.storage, new MembershipState(MemberList.of(PAIR), Map.of(), ZabConfig.OLDEST_FORMAT));
         }
 
         assertThat(new StoredMember(disks.openWhole(1), 1)
@@ -197,7 +198,7 @@ final class EnsembleDirectoryTest {
         EnsembleDirectory directory = disks.openOne(3, false);
         try (StoredMember member = new StoredMember(directory, 1)) {
             member.recovery.note(
-                    member.storage, new Roster(MemberList.UNCHANGED, Map.of(), ZabConfig.NEWEST_FORMAT + 1));
+                    member.storage, new MembershipState(MemberList.UNCHANGED, Map.of(), ZabConfig.NEWEST_FORMAT + 1));
         }
         assertThatThrownBy(() -> new StoredMember(directory, 1)).isInstanceOf(UnknownFormatException.class);
     }

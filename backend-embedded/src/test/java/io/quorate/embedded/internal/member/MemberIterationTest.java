@@ -2,7 +2,7 @@ package io.quorate.embedded.internal.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.embedded.internal.transport.Driving;
+import io.quorate.embedded.internal.transport.LoopDriver;
 import io.quorate.embedded.internal.transport.PeerMessage;
 import io.quorate.embedded.internal.transport.Transport;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ class MemberIterationTest {
     @Test
     void sentMessagesLeaveAlthoughTheIterationFails() {
         MemberSettings settings = TestSettings.of(1, List.of(1, 2));
-        MemberSlot slot = new MemberSlot(1, null, 1, Driving.NONE);
+        MemberSlot slot = new MemberSlot(1, null, 1, LoopDriver.NONE);
         slot.start(settings, id -> new Failing(), store -> store, () -> {});
         Member member = slot.member().orElseThrow();
         assertThat(member.runOnce(() -> asked.add("before sending"))).isTrue();

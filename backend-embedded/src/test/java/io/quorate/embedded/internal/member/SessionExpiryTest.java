@@ -16,18 +16,18 @@ class SessionExpiryTest {
     private final List<Long> expired = new ArrayList<>();
 
     /** Looks every 100 units, from one instant to another. */
-    private void look(long from, long to) {
+    private void expireSilent(long from, long to) {
         for (long now = from; now <= to; now += 100) {
-            expiry.look(now, expired::add);
+            expiry.expireSilent(now, expired::add);
         }
     }
 
     @Test
     void silentSessionEndsOnceAfterItsTimeout() {
         expiry.opened(1, TIMEOUT, 0);
-        look(100, 1_000);
+        expireSilent(100, 1_000);
         assertThat(expired).isEmpty();
-        look(1_100, 5_000);
+        expireSilent(1_100, 5_000);
         assertThat(expired).containsExactly(1L);
     }
 
@@ -35,33 +35,33 @@ class SessionExpiryTest {
     void signOfLifeCountsFromItsReceipt() {
         expiry.opened(1, TIMEOUT, 0);
         expiry.opened(2, TIMEOUT, 0);
-        look(100, 900);
+        expireSilent(100, 900);
         expiry.heardOf(1, 950);
-        look(1_000, 1_900);
+        expireSilent(1_000, 1_900);
         assertThat(expired).containsExactly(2L);
-        look(2_000, 2_000);
+        expireSilent(2_000, 2_000);
         assertThat(expired).containsExactly(2L, 1L);
     }
 
     @Test
     void longPauseOfTheLeaderCountsAsAShortSilence() {
         expiry.opened(1, TIMEOUT, 0);
-        look(100, 500);
-        look(10_500, 10_700);
+        expireSilent(100, 500);
+        expireSilent(10_500, 10_700);
         assertThat(expired).isEmpty();
-        look(10_800, 10_900);
+        expireSilent(10_800, 10_900);
         assertThat(expired).containsExactly(1L);
     }
 
     @Test
     void signOfLifeRightAfterAPauseIsNotDatedInTheFuture() {
         expiry.opened(1, TIMEOUT, 0);
-        look(100, 500);
+        expireSilent(100, 500);
         expiry.heardOf(1, 10_500);
         expiry.opened(2, TIMEOUT, 10_500);
-        look(10_600, 11_500);
+        expireSilent(10_600, 11_500);
         assertThat(expired).isEmpty();
-        look(11_600, 11_600);
+        expireSilent(11_600, 11_600);
         assertThat(expired).containsExactlyInAnyOrder(1L, 2L);
     }
 
@@ -70,7 +70,7 @@ class SessionExpiryTest {
     void sessionEndsWithinTwoTimeoutsThoughTheLeaderPausesAgainAndAgain() {
         expiry.opened(1, TIMEOUT, 0);
         for (long now = 2 * DEAF; now <= 2 * TIMEOUT + 2 * DEAF; now += 2 * DEAF) {
-            expiry.look(now, expired::add);
+            expiry.expireSilent(now, expired::add);
         }
         assertThat(expired).containsExactly(1L);
     }
@@ -81,7 +81,7 @@ class SessionExpiryTest {
         assertThat(expiry.isGone(5, 5)).isFalse();
         expiry.expiring(5);
         assertThat(expiry.isGone(5, 5)).isTrue();
-        look(100, 5_000);
+        expireSilent(100, 5_000);
         assertThat(expired).isEmpty();
     }
 
@@ -97,7 +97,7 @@ class SessionExpiryTest {
     void closedSessionDoesNotExpire() {
         expiry.opened(1, TIMEOUT, 0);
         expiry.closed(1);
-        look(100, 5_000);
+        expireSilent(100, 5_000);
         assertThat(expired).isEmpty();
     }
 }

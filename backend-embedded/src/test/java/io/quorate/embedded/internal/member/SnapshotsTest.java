@@ -25,7 +25,7 @@ class SnapshotsTest {
     private static final long SESSION = 1;
 
     private final Replica replica = new Replica();
-    private final MemberStore store = new MemoryDisk();
+    private final MemberStore store = new InMemoryMemberStore();
     private final List<Event.SnapshotTaken> taken = new ArrayList<>();
     private long index;
     private int parts;

@@ -230,7 +230,7 @@ public final class SteppedEnsemble {
     // ---- the session
 
     boolean takesWrites(int id) {
-        return member(id).isServing() && !member(id).serving().refusesWrites();
+        return member(id).isServing() && !member(id).sessionService().refusesWrites();
     }
 
     /** Sends a commit through a member, whether or not it refuses writes, and does not wait. */

@@ -13,8 +13,8 @@ import io.quorate.embedded.internal.zab.EpochPromise;
 import io.quorate.embedded.internal.zab.Event;
 import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.LogRecord;
+import io.quorate.embedded.internal.zab.MembershipState;
 import io.quorate.embedded.internal.zab.RecordType;
-import io.quorate.embedded.internal.zab.Roster;
 import io.quorate.embedded.internal.zab.StorageCompletion;
 import io.quorate.embedded.internal.zab.ZabConfig;
 import java.util.ArrayDeque;
@@ -141,8 +141,8 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
             long first = storage.newestSnapshot().map(SnapshotInfo::lastIndex).orElse(0L) + 1;
             List<LogRecord> records =
                     storage.log().read(first, storage.log().durable().index(), Long.MAX_VALUE);
-            opened.outline().appended(records);
-            return new MemberStore.Recovered(opened.outline().state(), new StateMachine(), records, opened.damage());
+            opened.summary().appended(records);
+            return new MemberStore.Recovered(opened.summary().state(), new StateMachine(), records, opened.damage());
         }
     }
 
@@ -318,7 +318,8 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
         if (awaitsPart) {
             snapshotAbandoned();
         }
-        store.install(1, new MemberStore.Received(end, 78, Roster.EMPTY, List.of(new byte[random.nextInt(3_000)])));
+        store.install(
+                1, new MemberStore.Received(end, 78, MembershipState.EMPTY, List.of(new byte[random.nextInt(3_000)])));
     }
 
     // ---- faults

@@ -38,7 +38,7 @@ class MemberChoiceTest {
     @Test
     void sessionLeavesAGoneMemberForOneOfTheSameVersion() {
         Session session = openOn(1);
-        long version = ensemble.member(1).serving().version();
+        long version = ensemble.member(1).sessionService().version();
         ensemble.pause(1);
         // Member 2 starts again, in an epoch that member 1 never learns of.
         ensemble.stop(2);
@@ -46,7 +46,7 @@ class MemberChoiceTest {
         ensemble.start(2);
         ensemble.start(3);
         ensemble.until(ensemble.member(2)::isServing);
-        assertThat(ensemble.member(2).serving().version()).isEqualTo(version);
+        assertThat(ensemble.member(2).sessionService().version()).isEqualTo(version);
 
         reachable = List.of(ensemble.member(2));
 

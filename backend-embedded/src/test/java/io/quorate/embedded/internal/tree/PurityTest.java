@@ -10,7 +10,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.quorate.embedded.internal.zab.MemberList;
-import io.quorate.embedded.internal.zab.Roster;
+import io.quorate.embedded.internal.zab.MembershipState;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
@@ -61,7 +61,7 @@ class PurityTest {
                                 "io.quorate.embedded.internal.member..",
                                 "io.quorate.embedded.internal.session..",
                                 "io.quorate.embedded.internal.transport..")
-                        .and(not(type(Roster.class)))
+                        .and(not(type(MembershipState.class)))
                         .and(not(type(MemberList.class))))
                 .check(TREE);
     }

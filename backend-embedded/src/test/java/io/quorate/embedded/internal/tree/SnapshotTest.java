@@ -16,7 +16,7 @@ import io.quorate.embedded.internal.tree.txn.Result;
 import io.quorate.embedded.internal.tree.txn.TreeLimits;
 import io.quorate.embedded.internal.tree.txn.Txn;
 import io.quorate.embedded.internal.zab.MemberList;
-import io.quorate.embedded.internal.zab.Roster;
+import io.quorate.embedded.internal.zab.MembershipState;
 import io.quorate.embedded.internal.zab.ZabConfig;
 import io.quorate.spi.Listing;
 import java.nio.ByteBuffer;
@@ -59,7 +59,8 @@ public class SnapshotTest {
     @Test
     void snapshotContainsWhatTheLogSaidAboutTheEnsemble() {
         StateMachine state = new StateMachine();
-        Roster roster = new Roster(MemberList.of("1 VOTER  \n"), Map.of(2, 77L), ZabConfig.NEWEST_FORMAT + 1);
+        MembershipState roster =
+                new MembershipState(MemberList.of("1 VOTER  \n"), Map.of(2, 77L), ZabConfig.NEWEST_FORMAT + 1);
         state.setRoster(roster);
         assertThat(load(write(state, 100)).roster()).isEqualTo(roster);
     }

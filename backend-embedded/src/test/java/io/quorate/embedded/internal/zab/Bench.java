@@ -34,7 +34,7 @@ final class Bench {
     }
 
     static DurableState state(EpochPromise promise, History history, LogPoint snapshot) {
-        return new DurableState(promise, history, snapshot, 0, Roster.EMPTY);
+        return new DurableState(promise, history, snapshot, 0, MembershipState.EMPTY);
     }
 
     /** Returns a disk with a promise and a log of one epoch, from index 1 to {@code lastIndex}. */

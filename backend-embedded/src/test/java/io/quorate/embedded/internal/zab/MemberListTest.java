@@ -152,7 +152,7 @@ class MemberListTest {
      */
     @Test
     void earlierReleaseLearnsWhyItMayNotFollow() {
-        Roster raised = new Roster(MemberList.UNCHANGED, Map.of(), Bench.FORMAT + 1);
+        MembershipState raised = new MembershipState(MemberList.UNCHANGED, Map.of(), Bench.FORMAT + 1);
         DurableState state = new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, 0, raised);
         Bench bench = Bench.leader(state).receive(2, new Message.FollowerInfo(0, true, 0, Bench.FORMAT));
         assertThat(bench.effects.sent)
@@ -207,7 +207,7 @@ class MemberListTest {
     }
 
     private static DurableState diskWith(String list) {
-        Roster roster = new Roster(MemberList.of(list), Map.of(), Bench.FORMAT);
+        MembershipState roster = new MembershipState(MemberList.of(list), Map.of(), Bench.FORMAT);
         return new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, 0, roster);
     }
 
@@ -333,7 +333,7 @@ class MemberListTest {
 
     @Test
     void onlyVoterCannotBeRemoved() {
-        Roster roster = new Roster(MemberList.of(List.of(3)), Map.of(), Bench.FORMAT);
+        MembershipState roster = new MembershipState(MemberList.of(List.of(3)), Map.of(), Bench.FORMAT);
         Bench bench = new Bench(3, new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, 0, roster));
 
         bench.ticks(3).promiseDurable(1, 3, 7).durableThrough(1).step(change(MemberChange.Kind.BAN, 3));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.internal.member.HeapBudget;
 import io.quorate.embedded.internal.member.Member;
-import io.quorate.embedded.internal.transport.Driving;
+import io.quorate.embedded.internal.transport.LoopDriver;
 import io.quorate.spi.BackendView;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -87,8 +87,8 @@ final class PortServerTest {
         }
 
         @Override
-        public Driving driving() {
-            return Driving.NONE;
+        public LoopDriver loopDriver() {
+            return LoopDriver.NONE;
         }
     }
 

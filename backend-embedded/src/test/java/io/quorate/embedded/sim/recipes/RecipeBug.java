@@ -207,7 +207,7 @@ public enum RecipeBug {
 
     /** The sources, each as its module and its path below the package {@code io.quorate}. */
     private static final class Source {
-        static final String OWNERSHIP = "recipes/lease/Ownership.java";
+        static final String OWNERSHIP = "recipes/lease/GrantedTicket.java";
         static final String LOCAL_QUEUE = "recipes/lease/LocalQueue.java";
         static final String TRACKER = "recipes/lease/QueueTracker.java";
         static final String ACQUISITION = "recipes/lease/Acquisition.java";

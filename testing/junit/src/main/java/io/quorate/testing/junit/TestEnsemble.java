@@ -242,7 +242,9 @@ public final class TestEnsemble implements AutoCloseable {
                     // Repeat the request to each new leader.
                     if (newest.epoch() != askedIn[0]) {
                         askedIn[0] = newest.epoch();
-                        controls().members().forEach(member -> member.serving().expire(session));
+                        controls()
+                                .members()
+                                .forEach(member -> member.sessionService().expire(session));
                     }
                     return newest.state().session(session).isEmpty();
                 }));

@@ -370,7 +370,7 @@ public final class VirtualEnsemble implements AutoCloseable {
                     // Repeat the request to each new leader.
                     if (member.epoch() != askedIn[0]) {
                         askedIn[0] = member.epoch();
-                        member.serving().expire(session);
+                        member.sessionService().expire(session);
                     }
                     return member.state().session(session).isEmpty();
                 })

@@ -4,7 +4,7 @@ import io.quorate.embedded.internal.member.HeapBudget;
 import io.quorate.embedded.internal.member.Member;
 import io.quorate.embedded.internal.member.MemberSettings;
 import io.quorate.embedded.internal.member.MemberSlot;
-import io.quorate.embedded.internal.transport.Driving;
+import io.quorate.embedded.internal.transport.LoopDriver;
 import io.quorate.embedded.internal.tree.txn.TreeLimits;
 import io.quorate.embedded.internal.zab.ZabConfig;
 import io.quorate.internal.EscapingLogger;
@@ -48,7 +48,7 @@ final class VirtualMember {
         this.clock = clock;
         this.network = network;
         // Without a directory, the slot keeps the data in memory.
-        this.slot = new MemberSlot(id, null, tickNanos, Driving.NONE);
+        this.slot = new MemberSlot(id, null, tickNanos, LoopDriver.NONE);
         this.members = members;
         this.tickNanos = tickNanos;
     }
@@ -120,8 +120,8 @@ final class VirtualMember {
         if (member.isReleased()) {
             slot.clear();
             ensemble.membersChanged();
-        } else if (member.serving().version() != servingVersion) {
-            servingVersion = member.serving().version();
+        } else if (member.sessionService().version() != servingVersion) {
+            servingVersion = member.sessionService().version();
             ensemble.membersChanged();
         }
     }
@@ -157,7 +157,8 @@ final class VirtualMember {
                 up.map(VirtualMember::role).orElse(BackendView.Role.UNREACHABLE),
                 up.map(member -> OptionalLong.of(member.epoch())).orElseGet(OptionalLong::empty),
                 Optional.empty(),
-                up.map(member -> OptionalInt.of(member.serving().sessions())).orElseGet(OptionalInt::empty),
+                up.map(member -> OptionalInt.of(member.sessionService().sessions()))
+                        .orElseGet(OptionalInt::empty),
                 OptionalInt.empty(),
                 OptionalLong.empty(),
                 Optional.empty());

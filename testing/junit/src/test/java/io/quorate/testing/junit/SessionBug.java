@@ -15,8 +15,8 @@ enum SessionBug {
     LOOK_IS_A_SIGN_OF_LIFE(
             DeadClientTest.class,
             "member/SessionExpiry.java",
-            "heard.lookAt = heard.at + heard.timeoutNanos;",
-            "heard.lookAt = now + heard.timeoutNanos;"),
+            "heard.checkAt = heard.at + heard.timeoutNanos;",
+            "heard.checkAt = now + heard.timeoutNanos;"),
     /** The proof does not allow for a slow clock. */
     PROOF_HAS_NO_MARGIN(
             ProvenDeadlineTest.class,

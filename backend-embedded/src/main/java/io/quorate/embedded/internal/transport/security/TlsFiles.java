@@ -113,7 +113,7 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
             checkUsable(own.get(0), now);
             // There is one manager for each type of certificate, and all of these have the same type.
             X509ExtendedTrustManager java = (X509ExtendedTrustManager) trust.getTrustManagers()[0];
-            lookWhetherTrusted(own, java);
+            checkWhetherTrusted(own, java);
 
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys.getKeyManagers(), new TrustManager[] {new ExplainingTrust(java, reason)}, random);
@@ -154,7 +154,7 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
      * Warns if this member would not trust its own certificate. Others may trust it while authorities are being
      * replaced.
      */
-    private void lookWhetherTrusted(List<X509Certificate> own, X509ExtendedTrustManager java) {
+    private void checkWhetherTrusted(List<X509Certificate> own, X509ExtendedTrustManager java) {
         try {
             java.checkClientTrusted(own.toArray(new X509Certificate[0]), ANY_KEY_EXCHANGE);
         } catch (CertificateException e) {

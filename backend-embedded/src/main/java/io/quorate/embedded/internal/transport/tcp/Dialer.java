@@ -86,7 +86,7 @@ final class Dialer {
         long silence = settings.silence().toNanos();
         long backoff = FIRST_BACKOFF_NANOS;
         long wait = 0;
-        Route route = new Route(settings, member);
+        AddressChoice route = new AddressChoice(settings, member);
         while (owner.awaitMissing(member, wait)) {
             Outcome outcome = attempt(owner, member, route);
             if (outcome == Outcome.CONNECTED) {
@@ -112,7 +112,7 @@ final class Dialer {
     }
 
     /** Tries to connect once. After any error, the caller tries again. */
-    private Outcome attempt(TcpTransport owner, int member, Route route) {
+    private Outcome attempt(TcpTransport owner, int member, AddressChoice route) {
         PeerAddress address = route.next();
         try {
             if (dial(owner, member, address)) {

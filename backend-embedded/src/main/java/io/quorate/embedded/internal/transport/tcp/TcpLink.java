@@ -222,14 +222,14 @@ final class TcpLink {
     private void promiseHelp() {
         if (!promisedHelp) {
             promisedHelp = true;
-            settings.driving().promiseHelp();
+            settings.loopDriver().promiseHelp();
         }
     }
 
     private void help() {
         if (promisedHelp) {
             promisedHelp = false;
-            settings.driving().helpBriefly();
+            settings.loopDriver().helpBriefly();
         }
     }
 

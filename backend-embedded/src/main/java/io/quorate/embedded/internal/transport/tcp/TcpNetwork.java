@@ -65,12 +65,12 @@ public final class TcpNetwork implements Network, Closeable {
 
     final Dialer dialer;
     final UnknownPeers notices;
-    private final AddressChecks addresses;
+    private final AddressProbes addresses;
     final ConnectionFailures reasons = new ConnectionFailures();
     private final ConnectionRate rate;
     private final AtomicLong refused = new AtomicLong();
     private final AtomicLong lastWarning;
-    private final CertificateChecks certificates;
+    private final CertificateExpiryAlert certificates;
     private final NameLookups names;
     private long lastSweep;
     private int sweepMillis = SWEEP_MILLIS;
@@ -101,8 +101,8 @@ public final class TcpNetwork implements Network, Closeable {
         this.greeted = new PendingHandshakes(TcpSettings.MAX_HANDSHAKES);
         this.dialer = new Dialer(settings, handshake, reasons, rate::trust);
         this.notices = new UnknownPeers(settings);
-        this.addresses = new AddressChecks(settings, this);
-        this.certificates = new CertificateChecks(settings, this);
+        this.addresses = new AddressProbes(settings, this);
+        this.certificates = new CertificateExpiryAlert(settings, this);
         this.names = new NameLookups(settings, threads, rate);
         this.lastSweep = settings.now();
         this.lastWarning = new AtomicLong(settings.now() - TimeUnit.DAYS.toNanos(1));

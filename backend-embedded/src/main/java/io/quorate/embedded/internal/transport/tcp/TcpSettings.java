@@ -2,7 +2,7 @@ package io.quorate.embedded.internal.transport.tcp;
 
 import io.quorate.embedded.internal.transport.AddressBook;
 import io.quorate.embedded.internal.transport.BootstrapStatus;
-import io.quorate.embedded.internal.transport.Driving;
+import io.quorate.embedded.internal.transport.LoopDriver;
 import io.quorate.embedded.internal.transport.PeerAddress;
 import io.quorate.embedded.internal.transport.security.PeerSecurity;
 import io.quorate.embedded.internal.transport.wire.Handshake;
@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  * @param bootstrapStatus returns the answer to probes
  * @param random creates nonces, connection numbers and random pauses
  * @param monotonicNanos the clock for time limits
- * @param driving the member's work, which the reading threads help with
+ * @param loopDriver the member's work, which the reading threads help with
  * @param heapBytes the maximum heap of the process, which limits the queues
  * @param commands carries out commands from other processes
  */
@@ -35,7 +35,7 @@ public record TcpSettings(
         Supplier<BootstrapStatus> bootstrapStatus,
         RandomGenerator random,
         LongSupplier monotonicNanos,
-        Driving driving,
+        LoopDriver loopDriver,
         long heapBytes,
         Commands commands) {
 

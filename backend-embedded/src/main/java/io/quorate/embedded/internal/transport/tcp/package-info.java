@@ -6,7 +6,7 @@
  * member polls.
  *
  * <p>The same ports answer probes. With these, {@code ClusterStart} decides whether a new cluster may begin,
- * {@code GenerationProbes} looks for a recovered cluster, and {@code AddressChecks} finds out who answers at an
+ * {@code GenerationProbes} looks for a recovered cluster, and {@code AddressProbes} finds out who answers at an
  * address.
  */
 @NullMarked

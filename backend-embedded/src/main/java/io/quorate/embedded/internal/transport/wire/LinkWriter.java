@@ -106,7 +106,9 @@ public final class LinkWriter {
     /** Returns the number of unread bytes up to which the system certainly has space for a direct write. */
     private static long maxUnreadBytes(Socket socket) {
         try {
-            return socket.getSendBufferSize() - DIRECT_BYTES - (long) DIRECT_MESSAGES * UnreadFrames.OVERHEAD_BYTES;
+            return socket.getSendBufferSize()
+                    - DIRECT_BYTES
+                    - (long) DIRECT_MESSAGES * UnreadByteCounter.OVERHEAD_BYTES;
         } catch (IOException e) {
             // The connection has already ended.
             return -1;

@@ -24,7 +24,7 @@ final class MessageWriter {
     private final FrameWriter frames;
     private final LongSupplier framesRead;
     private final AtomicLong framesWritten = new AtomicLong();
-    private final UnreadFrames unread = new UnreadFrames();
+    private final UnreadByteCounter unread = new UnreadByteCounter();
     private BinaryOutput buffer = new BinaryOutput(512);
 
     /** Creates a writer. {@code framesRead} returns the number of frames that this end has read. */

@@ -8,10 +8,10 @@ import io.quorate.embedded.internal.tree.txn.TreeLimits;
 import io.quorate.embedded.internal.zab.History;
 import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.LogRecord;
+import io.quorate.embedded.internal.zab.MembershipState;
 import io.quorate.embedded.internal.zab.Message;
 import io.quorate.embedded.internal.zab.RecordType;
 import io.quorate.embedded.internal.zab.RoleName;
-import io.quorate.embedded.internal.zab.Roster;
 import io.quorate.embedded.internal.zab.Vote;
 import io.quorate.embedded.internal.zab.ZabConfig;
 import java.util.ArrayList;
@@ -242,7 +242,7 @@ final class ProtocolCodec {
             LogRecord record = new LogRecord(recordEpoch, index + i, hash, type, payload);
             if (type != RecordType.TXN) {
                 // Parse the payload only to refuse a malformed one before it reaches the log.
-                Roster.EMPTY.after(record);
+                MembershipState.EMPTY.after(record);
             }
             records.add(record);
             hash = record.hash();

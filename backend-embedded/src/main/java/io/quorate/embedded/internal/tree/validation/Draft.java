@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A transaction that the leader is building: its changes, and their effect on the pending state.
  *
  * <p>A change takes effect in the pending state at once, where the next one sees it. If the request fails, the leader
- * {@linkplain #undo undoes} the draft; otherwise it {@linkplain Pending#add adds} the draft to the pending state.
+ * {@linkplain #undo undoes} the draft; otherwise it {@linkplain PendingState#add adds} the draft to the pending state.
  *
  * <p>The <i>pending state</i> is the applied state plus all proposals. A <i>shadow</i> is a node's changed copy in it.
  * A method that returns a {@link Result} returns {@code null} on success, and {@code position} is the number of the
@@ -29,7 +29,7 @@ final class Draft {
     /** A changed node with its earlier shadow, if it had one. */
     record Shadowed(String path, @Nullable PendingNode before) {}
 
-    final Pending pending;
+    final PendingState pending;
     private final TreeLimits limits;
     final long index;
     final @Nullable PendingSession session;
@@ -41,12 +41,13 @@ final class Draft {
     private final long bytesBefore;
     /** The longest allowed value. The validator raises it for a ZooKeeper client's batch. */
     int maxDataBytes;
-    // This draft's change to the session's ephemeral nodes and their path bytes. Pending.add updates the session later.
+    // This draft's change to the session's ephemeral nodes and their path bytes. PendingState.add updates the session
+    // later.
     private int ephemeralDelta;
     private long ephemeralByteDelta;
 
     /** Begins a transaction of a session, or of none if {@code session} is null. */
-    Draft(Pending pending, TreeLimits limits, long index, @Nullable PendingSession session) {
+    Draft(PendingState pending, TreeLimits limits, long index, @Nullable PendingSession session) {
         this.pending = pending;
         this.limits = limits;
         this.maxDataBytes = limits.dataBytes();

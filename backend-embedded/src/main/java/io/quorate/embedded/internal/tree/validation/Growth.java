@@ -59,7 +59,7 @@ final class Growth {
 
     /** Returns the refusal if the state after the whole transaction has too little room, or else {@code null}. */
     @Nullable
-    Result check(Pending after, TreeLimits limits) {
+    Result check(PendingState after, TreeLimits limits) {
         long mostNodes = usable(limits.nodes(), freeParts());
         if (nodes > 0 && after.nodeCount > mostNodes) {
             return new Result.LimitExceeded(LimitKind.NODES, lastGrowing, mostNodes, after.nodeCount);
@@ -76,7 +76,7 @@ final class Growth {
     }
 
     /** Returns whether a state is below the limits for new data. */
-    static boolean hasRoomForData(Pending state, TreeLimits limits) {
+    static boolean hasRoomForData(PendingState state, TreeLimits limits) {
         return state.nodeCount < usable(limits.nodes(), FREE_AFTER_NEW_DATA)
                 && state.totalBytes < usable(limits.totalBytes(), FREE_AFTER_NEW_DATA);
     }

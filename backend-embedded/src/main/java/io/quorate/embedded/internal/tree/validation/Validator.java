@@ -57,10 +57,10 @@ public final class Validator {
     // ZooKeeper (port) clients get lower limits, so that room remains for the members' own clients.
     private final Reserve reserve = new Reserve();
     // Each lets one kind of client exceed a full state by the few bytes that it needs to remove data.
-    private final Overrun overrun = new Overrun();
-    private final Overrun portOverrun = new Overrun();
+    private final CleanupAllowance overrun = new CleanupAllowance();
+    private final CleanupAllowance portOverrun = new CleanupAllowance();
     private long roomBytes = Long.MAX_VALUE;
-    final Pending pending;
+    final PendingState pending;
     private final TxnCodec codec = new TxnCodec();
 
     /**
@@ -82,7 +82,7 @@ public final class Validator {
         this.configured = limits;
         this.limits = limits;
         this.portLimits = Reserve.leftOf(limits);
-        this.pending = new Pending(state);
+        this.pending = new PendingState(state);
         this.lastIndex = state.appliedIndex();
         for (SessionRecord session : state.sessionRecords()) {
             sessions.put(ByteBuffer.wrap(session.opening.password()), session.id);

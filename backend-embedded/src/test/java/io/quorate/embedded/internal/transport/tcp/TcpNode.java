@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.internal.transport.AddressBook;
 import io.quorate.embedded.internal.transport.BootstrapStatus;
-import io.quorate.embedded.internal.transport.Driving;
+import io.quorate.embedded.internal.transport.LoopDriver;
 import io.quorate.embedded.internal.transport.PeerAddress;
 import io.quorate.embedded.internal.transport.PeerMessage;
 import io.quorate.embedded.internal.transport.Transport;
@@ -56,11 +56,11 @@ public final class TcpNode implements AutoCloseable {
     }
 
     static TcpSettings settings(int id, long incarnation, Map<Integer, PeerAddress> members, Duration silence) {
-        return settings(id, incarnation, members, silence, Driving.NONE);
+        return settings(id, incarnation, members, silence, LoopDriver.NONE);
     }
 
     static TcpSettings settings(
-            int id, long incarnation, Map<Integer, PeerAddress> members, Duration silence, Driving driving) {
+            int id, long incarnation, Map<Integer, PeerAddress> members, Duration silence, LoopDriver loopDriver) {
         return new TcpSettings(
                 CLUSTER,
                 id,
@@ -72,7 +72,7 @@ public final class TcpNode implements AutoCloseable {
                 () -> BootstrapStatus.NEW,
                 new SplittableRandom(incarnation),
                 System::nanoTime,
-                driving,
+                loopDriver,
                 4L << 30,
                 (command, member, caller) -> command);
     }
@@ -90,7 +90,7 @@ public final class TcpNode implements AutoCloseable {
                 settings.bootstrapStatus(),
                 settings.random(),
                 clock,
-                settings.driving(),
+                settings.loopDriver(),
                 heapBytes,
                 settings.commands());
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.embedded.internal.transport.BootstrapStatus;
-import io.quorate.embedded.internal.transport.Driving;
+import io.quorate.embedded.internal.transport.LoopDriver;
 import io.quorate.embedded.internal.transport.PeerAddress;
 import io.quorate.embedded.internal.transport.PeerMessage;
 import io.quorate.embedded.internal.transport.Transport;
@@ -334,7 +334,7 @@ class TcpTransportTest {
     }
 
     /** Counts promises, their fulfilment, and the messages in between. */
-    private static final class Promises implements Driving {
+    private static final class Promises implements LoopDriver {
         private final AtomicInteger made = new AtomicInteger();
         private final AtomicInteger kept = new AtomicInteger();
 

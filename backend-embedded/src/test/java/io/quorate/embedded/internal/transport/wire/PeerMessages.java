@@ -13,7 +13,7 @@ import io.quorate.embedded.internal.tree.txn.LimitKind;
 import io.quorate.embedded.internal.tree.txn.Request;
 import io.quorate.embedded.internal.tree.txn.Result;
 import io.quorate.embedded.internal.tree.txn.TreeOp;
-import io.quorate.embedded.internal.zab.Admission;
+import io.quorate.embedded.internal.zab.AdmissionRecord;
 import io.quorate.embedded.internal.zab.History;
 import io.quorate.embedded.internal.zab.LogPoint;
 import io.quorate.embedded.internal.zab.LogRecord;
@@ -66,7 +66,7 @@ public final class PeerMessages {
     }
 
     private static LogRecord admission() {
-        return new LogRecord(2, 41, 5, RecordType.ADMISSION, new Admission(3, Long.MIN_VALUE).payload());
+        return new LogRecord(2, 41, 5, RecordType.ADMISSION, new AdmissionRecord(3, Long.MIN_VALUE).payload());
     }
 
     private static LogRecord memberList() {

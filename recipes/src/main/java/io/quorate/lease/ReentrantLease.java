@@ -1,0 +1,194 @@
+package io.quorate.lease;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Guard;
+import io.quorate.Subscription;
+import io.quorate.lease.Contender.Mode;
+import io.quorate.spi.Session;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * The lease of one re-entrant call on one lock. The nested calls of a thread each have a hold, and share one ticket
+ * (queue entry) with its token. Closing the last hold releases the ticket, so an inner call cannot release the lock of
+ * an outer one. Safe for use by many threads.
+ */
+final class ReentrantLease extends ForwardingLease implements TicketLease {
+
+    /** The counts of the open holds of one ticket. */
+    private record Counts(AtomicInteger all, AtomicInteger exclusive) {}
+
+    private final GrantedTicket ownership;
+    private final Counts counts;
+    private final AtomicBoolean isExclusive;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    /** The callbacks of this hold, which must not stay on the ticket of an outer call. */
+    private final List<Subscription> callbacks = new CopyOnWriteArrayList<>();
+
+    /** Removes a hold from the record of its thread. Idempotent. */
+    private final Consumer<ReentrantLease> disown;
+
+    /** Whether this hold was closed before any loss of the ticket. */
+    private volatile boolean isReleased;
+
+    /** Whether this hold was the last one, so that its release includes that of the ticket. */
+    private volatile boolean wasLast;
+
+    /** Creates the first hold of a ticket. */
+    ReentrantLease(GrantedTicket ownership, Mode mode, Consumer<ReentrantLease> disown) {
+        this(ownership, new Counts(new AtomicInteger(), new AtomicInteger()), mode, disown);
+        ownership.endsWithCall = true;
+    }
+
+    private ReentrantLease(GrantedTicket ownership, Counts counts, Mode mode, Consumer<ReentrantLease> disown) {
+        super(ownership.description(), ownership);
+        this.ownership = ownership;
+        this.counts = counts;
+        this.isExclusive = new AtomicBoolean(mode == Mode.EXCLUSIVE);
+        this.disown = disown;
+        counts.all().incrementAndGet();
+        if (mode == Mode.EXCLUSIVE) {
+            counts.exclusive().incrementAndGet();
+        }
+    }
+
+    /** Returns a further hold of the same ticket. */
+    ReentrantLease nested(Mode mode) {
+        return new ReentrantLease(ownership, counts, mode, disown);
+    }
+
+    /** Returns whether this hold or another one of its ticket excludes all other clients. */
+    boolean isTicketExclusive() {
+        return counts.exclusive().get() > 0;
+    }
+
+    /** Leaves this hold without an owner, as a lease from {@code acquire} is. Later calls of its thread wait for it. */
+    void disown() {
+        disown.accept(this);
+    }
+
+    @Override
+    public State state() {
+        return isReleased ? State.RELEASED : ownership.state();
+    }
+
+    @Override
+    public boolean isHeld() {
+        return !isReleased && ownership.isHeld();
+    }
+
+    @Override
+    public void ensureHeld() {
+        if (isReleased) {
+            throw ownership.lostBy(LossCause.RELEASED);
+        }
+        ownership.ensureHeld();
+    }
+
+    @Override
+    public Duration remaining() {
+        return isReleased ? Duration.ZERO : ownership.remaining();
+    }
+
+    @Override
+    public Optional<LossCause> lossCause() {
+        return isReleased ? Optional.of(LossCause.RELEASED) : ownership.lossCause();
+    }
+
+    @Override
+    public Subscription onLost(Consumer<LossCause> callback) {
+        requireNonNull(callback, "callback");
+        return untilReleased(ownership.onLost(cause -> {
+            if (!isReleased) {
+                callback.accept(cause);
+            }
+        }));
+    }
+
+    @Override
+    public Subscription onRevokeRequested(Consumer<RevocationRequest> callback) {
+        return untilReleased(ownership.onRevokeRequested(this, ownership.callbacks(), callback));
+    }
+
+    private Subscription untilReleased(Subscription callback) {
+        callbacks.add(callback);
+        if (isReleased) {
+            callback.close();
+        }
+        return () -> {
+            callbacks.remove(callback);
+            callback.close();
+        };
+    }
+
+    @Override
+    public Session session() {
+        return ownership.session();
+    }
+
+    @Override
+    public Guard exactGuard() {
+        return ownership.exactGuard();
+    }
+
+    boolean keepsTicket() {
+        return ownership.keepsTicket();
+    }
+
+    @Override
+    public CompletableFuture<Void> whenVacated() {
+        return ownership.whenVacated();
+    }
+
+    @Override
+    public void lose(LossCause cause) {
+        ownership.lose(cause);
+    }
+
+    /** Leaves the ticket exclusive if an outer call still writes, as the JDK's read-write lock does. */
+    @Override
+    public CompletableFuture<?> share(TicketNote note) {
+        endExclusion();
+        return isTicketExclusive() ? CompletableFuture.completedFuture(null) : ownership.share(note);
+    }
+
+    private void endExclusion() {
+        if (isExclusive.getAndSet(false)) {
+            counts.exclusive().decrementAndGet();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> closeAsync() {
+        return end() ? ownership.closeAsync() : CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void close() {
+        if (end()) {
+            ownership.close();
+        }
+    }
+
+    /** Ends this hold, and returns whether it was the last one. */
+    private boolean end() {
+        if (isClosed.compareAndSet(false, true)) {
+            if (ownership.isProven()) {
+                isReleased = true;
+                callbacks.forEach(Subscription::close);
+            }
+            endExclusion();
+            disown();
+            wasLast = counts.all().decrementAndGet() == 0;
+        }
+        return wasLast;
+    }
+}
