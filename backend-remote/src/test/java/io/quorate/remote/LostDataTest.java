@@ -13,6 +13,7 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -47,15 +48,12 @@ final class LostDataTest {
     @EnumSource(Return.class)
     void clientContinuesAfterTheServersLostData(Return returning) throws Exception {
         Path before = stoppedCopy();
-        try (Quorate client =
-                Quorate.builder().sessionTimeout(SESSION).open("zookeeper://" + servers.connectString())) {
+        try (Quorate client = open()) {
             LockLease lost = client.lock("orders").acquire();
             Path during = stoppedCopy();
             Session session = client.context().session().join();
             Awaitility.await().until(() -> session.state() == SessionState.CONNECTED);
-            for (int i = 0; i < 20; i++) {
-                client.lock("others").acquire().close();
-            }
+            takeLocks(client, 20);
 
             servers.stop();
             servers.replaceData(
@@ -71,6 +69,40 @@ final class LostDataTest {
             try (LockLease again = client.lock("orders").acquire(SESSION.multipliedBy(2))) {
                 assertThat(again.isHeld()).isTrue();
             }
+        }
+    }
+
+    /** A busy session sends no renewals, so a few writes of another program take the server past its last renewal. */
+    @Test
+    void busyClientNoticesLostDataAfterAnotherProgramWrote() throws Exception {
+        // The other program's data is prepared first, so that the client can never find the server empty.
+        try (Quorate other = open()) {
+            takeLocks(other, 10);
+        }
+        servers.stop();
+        Path writtenByOther = servers.copyData();
+        servers.replaceData(null);
+        servers.start();
+        try (Quorate client = open()) {
+            Session session = client.context().session().join();
+            takeLocks(client, 40);
+
+            servers.stop();
+            servers.replaceData(writtenByOther);
+            servers.start();
+
+            Awaitility.await().atMost(SESSION).until(() -> session.state() == SessionState.EXPIRED);
+            takeLocks(client, 1);
+        }
+    }
+
+    private Quorate open() throws InterruptedException {
+        return Quorate.builder().sessionTimeout(SESSION).open("zookeeper://" + servers.connectString());
+    }
+
+    private static void takeLocks(Quorate client, int times) throws InterruptedException {
+        for (int i = 0; i < times; i++) {
+            client.lock("others").acquire().close();
         }
     }
 

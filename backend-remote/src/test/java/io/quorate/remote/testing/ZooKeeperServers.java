@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -40,6 +41,7 @@ import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.RequestProcessor;
+import org.apache.zookeeper.server.ServerCnxn.DisconnectReason;
 import org.apache.zookeeper.server.ZooKeeperServer;
 import org.jspecify.annotations.Nullable;
 
@@ -385,6 +387,21 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
     /** Lets the followers apply commits before the leader does, until a client of the leader writes. */
     public void delayCommitsOfFollowersAtLeader() throws ReflectiveOperationException {
         DelayedCommits.installIn(leading());
+    }
+
+    /** Returns the newest transaction that a running server has applied. */
+    public long lastZxid(int index) {
+        return Objects.requireNonNull(nodes.get(index).serving()).getLastProcessedZxid();
+    }
+
+    /**
+     * Lets a running server act as if this were its newest transaction, until it applies the next one. It reports this
+     * transaction in its status, and refuses clients that have seen a newer one. Its present clients must reconnect.
+     */
+    public void setLastZxid(int index, long zxid) {
+        ZooKeeperServer server = Objects.requireNonNull(nodes.get(index).serving());
+        server.getZKDatabase().setlastProcessedZxid(zxid);
+        server.getServerCnxnFactory().closeAll(DisconnectReason.CLOSE_ALL_CONNECTIONS_FORCED);
     }
 
     /** Sets the longest session timeout that the running servers grant from now on. */

@@ -6,6 +6,7 @@ import io.quorate.Key;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.SessionEventLoop;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,27 @@ final class LostSessionCheckTest {
                 // An answer that comes too late on a busy machine starts the count again.
                 assertThat(lostAfter.take()).isGreaterThanOrEqualTo(4);
             }
+        } finally {
+            eventLoop.terminate();
+        }
+    }
+
+    @Test
+    @Full
+    void laggingFollowerBesideItsLeaderIsNoSignOfLostData() throws Exception {
+        BlockingQueue<String> reasons = new LinkedBlockingQueue<>();
+        SessionEventLoop eventLoop = new SessionEventLoop(Ticker.system());
+        try (ZooKeeperServers servers = ZooKeeperServers.ensemble(3);
+                Servers asked = new Servers(optionsFor(servers))) {
+            long seen = servers.lastZxid(servers.leader());
+            servers.setLastZxid((servers.leader() + 1) % servers.size(), seen - 1);
+            LostSessionCheck check = new LostSessionCheck(
+                    eventLoop, Ticker.system(), Duration.ofMillis(6), asked, () -> seen, reasons::add);
+
+            eventLoop.execute(check::begin);
+
+            // No connection stops this check, so it continues until its time limit.
+            assertThat(reasons.take()).contains("two session timeouts");
         } finally {
             eventLoop.terminate();
         }
