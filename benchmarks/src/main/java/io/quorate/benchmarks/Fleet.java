@@ -56,10 +56,23 @@ final class Fleet implements AutoCloseable {
     }
 
     /** The cost of one phase. The server's work includes that for the bystander. */
-    record Result(Phase phase, Duration took, FleetServer.Work work, Duration slowestLock, int leaderChanges) {
+    record Result(
+            Phase phase,
+            Duration took,
+            FleetServer.Work work,
+            Duration slowestLock,
+            int leaderChanges,
+            Duration withoutLeader) {
 
-        static final List<String> HEADING =
-                List.of("", "seconds", "requests", "writes", "CPU seconds", "slowest free lock, ms", "new leaders");
+        static final List<String> HEADING = List.of(
+                "",
+                "seconds",
+                "requests",
+                "writes",
+                "CPU seconds",
+                "slowest free lock, ms",
+                "new leaders",
+                "seconds without a leader");
 
         List<String> cells() {
             return List.of(
@@ -69,7 +82,8 @@ final class Fleet implements AutoCloseable {
                     number(work.writes()),
                     seconds(work.cpu()),
                     number(slowestLock.toMillis()),
-                    number(leaderChanges));
+                    number(leaderChanges),
+                    seconds(withoutLeader));
         }
 
         private static String seconds(Duration time) {
@@ -97,6 +111,8 @@ final class Fleet implements AutoCloseable {
     private final AtomicLong slowestLockNanos = new AtomicLong();
     private final AtomicInteger leader = new AtomicInteger(-1);
     private final AtomicInteger leaderChanges = new AtomicInteger();
+    private final AtomicLong withoutLeaderNanos = new AtomicLong();
+    private final AtomicLong lastSampleNanos = new AtomicLong();
     private final AtomicInteger jobRuns = new AtomicInteger();
     private volatile Phase phase = Phase.START;
 
@@ -116,6 +132,7 @@ final class Fleet implements AutoCloseable {
             before = new FleetServer.Work(0, before.writes(), Duration.ZERO);
         }
         slowestLockNanos.set(0);
+        withoutLeaderNanos.set(0);
         long begun = System.nanoTime();
         phase = next;
         run();
@@ -129,7 +146,13 @@ final class Fleet implements AutoCloseable {
                 after.requests() - before.requests(),
                 after.writes() - before.writes(),
                 after.cpu().minus(before.cpu()));
-        return new Result(next, took, work, Duration.ofNanos(slowestLockNanos.get()), leaderChanges.getAndSet(0));
+        return new Result(
+                next,
+                took,
+                work,
+                Duration.ofNanos(slowestLockNanos.get()),
+                leaderChanges.getAndSet(0),
+                Duration.ofNanos(withoutLeaderNanos.get()));
     }
 
     private void run() throws Exception {
@@ -163,7 +186,8 @@ final class Fleet implements AutoCloseable {
     private void start() throws Exception {
         bystander.publish(false, 1);
         timers.scheduleWithFixedDelay(this::lockAsBystander, 0, 1, TimeUnit.SECONDS);
-        timers.scheduleWithFixedDelay(this::findLeader, 0, 100, TimeUnit.MILLISECONDS);
+        lastSampleNanos.set(System.nanoTime());
+        timers.scheduleWithFixedDelay(this::sampleLeader, 0, 100, TimeUnit.MILLISECONDS);
         timers.scheduleAtFixedRate(this::callServices, 0, 100, TimeUnit.MILLISECONDS);
         forEach(STARTING_AT_ONCE, i -> {
             Client client = server.client(i + 1);
@@ -233,6 +257,15 @@ final class Fleet implements AutoCloseable {
             return client.lock(name, () -> true).run();
         } catch (Exception e) {
             return false;
+        }
+    }
+
+    /** If no instance leads, counts the time since the previous sample as time without a leader. */
+    private void sampleLeader() {
+        long now = System.nanoTime();
+        long elapsed = now - lastSampleNanos.getAndSet(now);
+        if (!findLeader()) {
+            withoutLeaderNanos.addAndGet(elapsed);
         }
     }
 
