@@ -501,7 +501,7 @@ enum SourceBug {
         SCENARIOS("internal.log.ScenarioTest"),
         HISTORIES("internal.tree.RandomHistoryTest"),
         DIGEST("internal.tree.DigestTest"),
-        ADMISSION("internal.zab.AdmissionRecordTest"),
+        ADMISSION("internal.zab.AdmissionTest"),
         MEMBERS("internal.zab.MemberListTest"),
         ELECTION("internal.zab.FastLeaderElectionPaperTest"),
         PROTOCOL("internal.zab.ZabPaperTest"),

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A member that returns with a new disk is admitted again, and its old disk is refused. */
-class AdmissionRecordTest {
+class AdmissionTest {
 
     private static final MembershipState MEMBER_2_HAS_DISK_8 = admitted(2, 8);
     private static final DurableState NEW_DISK =
