@@ -9,6 +9,7 @@ import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.support.Full;
+import io.quorate.support.RealTime;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -51,10 +52,10 @@ final class LaggingFollowerTest {
 
             servers.setLastZxid(follower, newest - 10);
 
+            await().atMost(SESSION).until(session::state, state -> state == SessionState.SUSPENDED);
             // A disconnected session asks for the servers' status after a sixth of its timeout.
-            await().during(SESSION.dividedBy(4))
-                    .atMost(SESSION)
-                    .until(session::state, state -> state == SessionState.SUSPENDED);
+            RealTime.assertStaysTrue(
+                    SESSION.dividedBy(4), "the session waits", () -> session.state() == SessionState.SUSPENDED);
             servers.setLastZxid(follower, newest);
 
             client.lock("orders").acquire().close();
