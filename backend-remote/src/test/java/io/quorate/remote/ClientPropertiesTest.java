@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.AccessDeniedException;
+import io.quorate.Bytes;
+import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.remote.ZooKeeperOptions.AccessControl;
+import io.quorate.remote.ZooKeeperOptions.Authentication;
 import io.quorate.remote.internal.request.Chunks;
 import io.quorate.remote.internal.session.Connection;
 import io.quorate.remote.internal.session.CuratorSettings;
@@ -38,6 +42,8 @@ import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ClientX509Util;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.auth.DigestLoginModule;
 import org.apache.zookeeper.server.auth.ProviderRegistry;
 import org.apache.zookeeper.server.auth.SASLAuthenticationProvider;
@@ -124,10 +130,7 @@ final class ClientPropertiesTest {
 
     @Test
     void uriLogsInWithTheClientSection() throws Exception {
-        System.setProperty("zookeeper.fips-mode", "false");
-        System.setProperty("zookeeper.authProvider.sasl", SASLAuthenticationProvider.class.getName());
-        ProviderRegistry.addOrUpdateProvider("zookeeper.authProvider.sasl");
-        jaas("secret");
+        enableSasl();
         try (ZooKeeperServers servers = ZooKeeperServers.standalone();
                 CuratorFramework curator =
                         CuratorFrameworkFactory.newClient(servers.connectString(), new RetryOneTime(1))) {
@@ -144,6 +147,40 @@ final class ClientPropertiesTest {
                     .hasMessageContaining("JAAS");
             System.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, "Missing");
             assertThatThrownBy(() -> Quorate.open(uri + "/new")).hasMessageContainingAll("NOAUTH", "SASL login failed");
+        }
+    }
+
+    @Test
+    void saslLoginOwnsTheNodesThatItCreates() throws Exception {
+        enableSasl();
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
+            assertThat(accessListOfANewNode(withSasl(servers)))
+                    .containsExactly(new ACL(ZooDefs.Perms.ALL, new Id("sasl", "shop")));
+        }
+    }
+
+    @Test
+    void explicitAccessListReplacesThatOfTheLogin() throws Exception {
+        enableSasl();
+        List<ACL> acl = List.of(
+                new ACL(ZooDefs.Perms.ALL, new Id("sasl", "shop")),
+                new ACL(ZooDefs.Perms.READ, new Id("sasl", "auditor")));
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone()) {
+            assertThat(accessListOfANewNode(withSasl(servers).accessControl(new AccessControl.Explicit(acl))))
+                    .isEqualTo(acl);
+        }
+    }
+
+    @Test
+    void missingSectionIsRefusedIfTheOptionsRequireSasl() throws Exception {
+        System.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, "Missing");
+        try (ZooKeeperServers servers = ZooKeeperServers.standalone();
+                ZooKeeperBackend backend = ZooKeeperBackend.create(withSasl(servers)
+                        .accessControl(new AccessControl.Open())
+                        .build())) {
+            assertThatThrownBy(() -> Quorate.open(backend).close())
+                    .isInstanceOf(AccessDeniedException.class)
+                    .hasMessageContaining("SASL login failed");
         }
     }
 
@@ -201,6 +238,30 @@ final class ClientPropertiesTest {
 
             assertThat(await(session.get(Key.of("nothing"), Read.LATEST))).isEmpty();
         }
+    }
+
+    private static ZooKeeperOptions.Builder withSasl(ZooKeeperServers servers) {
+        return ZooKeeperOptions.builder(servers.connectString()).authentication(new Authentication.Sasl());
+    }
+
+    private static List<ACL> accessListOfANewNode(ZooKeeperOptions.Builder builder) throws Exception {
+        ZooKeeperOptions options = builder.build();
+        try (ZooKeeperBackend backend = ZooKeeperBackend.create(options);
+                Quorate quorate = Quorate.open(backend);
+                CuratorFramework curator =
+                        CuratorFrameworkFactory.newClient(options.connectString(), new RetryOneTime(1))) {
+            quorate.commit(
+                    Commit.builder().create(Key.of("/orders"), Bytes.EMPTY).build());
+            curator.start();
+            return curator.getACL().forPath("/orders");
+        }
+    }
+
+    private static void enableSasl() {
+        System.setProperty("zookeeper.fips-mode", "false");
+        System.setProperty("zookeeper.authProvider.sasl", SASLAuthenticationProvider.class.getName());
+        ProviderRegistry.addOrUpdateProvider("zookeeper.authProvider.sasl");
+        jaas("secret");
     }
 
     private static void jaas(String password) {

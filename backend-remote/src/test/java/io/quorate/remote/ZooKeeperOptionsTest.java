@@ -46,6 +46,34 @@ class ZooKeeperOptionsTest {
     }
 
     @Test
+    void copyForOtherServersKeepsTheOtherSettings() {
+        ZooKeeperOptions original = CONFIG.toBuilder()
+                .authentication(DIGEST)
+                .accessControl(new AccessControl.CreatorOnly())
+                .clientProperties(Map.of("zookeeper.client.secure", "true"))
+                .maxRequestBytes(4_000_000)
+                .deferSetup(true)
+                .build();
+
+        ZooKeeperOptions copy = original.toBuilder().connectString("two").build();
+
+        assertThat(original.connectString()).isEqualTo("one:2181");
+        assertThat(copy.connectString()).isEqualTo("two:2181");
+        assertThat(copy.authentication()).isEqualTo(DIGEST);
+        assertThat(copy.accessControl()).isEqualTo(new AccessControl.CreatorOnly());
+        assertThat(copy.clientProperties()).isEqualTo(Map.of("zookeeper.client.secure", "true"));
+        assertThat(copy.maxRequestBytes()).isEqualTo(4_000_000);
+        assertThat(copy.deferSetup()).isTrue();
+    }
+
+    @Test
+    void emptyAccessListIsRefused() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new AccessControl.Explicit(List.of()))
+                .withMessageContaining("must not be empty");
+    }
+
+    @Test
     void senselessValuesAreRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ZooKeeperOptions.builder("one:2181/app").build())

@@ -376,6 +376,26 @@ class QuorateExtensionTest {
         assertAllPass(MayLeak.class, 2);
     }
 
+    static class WithoutLeakCheck {
+        @RegisterExtension
+        static final QuorateExtension QUORATE = QuorateExtension.inMemory(1)
+                .withOptions(builder -> builder.sessionTimeout(Duration.ofSeconds(7)))
+                .withoutLeakCheck();
+
+        @Test
+        void keepsALock(EmbeddedEnsemble ensemble, Quorate client) throws Exception {
+            client.lock("orders").acquire();
+
+            assertThat(ensemble.status()).hasSize(1);
+            assertThat(client.context().session().join().options().timeout()).hasSeconds(7);
+        }
+    }
+
+    @Test
+    void withoutLeakCheckAllowsALeakAndKeepsOtherSettings() {
+        assertAllPass(WithoutLeakCheck.class, 1);
+    }
+
     @QuorateTest(members = 1)
     static class LeaksAndFails {
         @Test

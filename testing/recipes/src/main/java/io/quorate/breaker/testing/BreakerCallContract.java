@@ -198,6 +198,8 @@ public abstract class BreakerCallContract extends OneBreakerWorld {
 
         CircuitBreaker.State open = CircuitBreaker.State.OPEN;
         assertThat(await(first))
+                .returns(NAME, CircuitBreaker.Change::name)
+                .returns(open, CircuitBreaker.Change::from)
                 .isEqualTo(new CircuitBreaker.Change(NAME, open, CircuitBreaker.State.CLOSED, Optional.empty()));
     }
 

@@ -3,6 +3,8 @@ package io.quorate.lock.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Entry;
+import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.lease.Contended;
 import io.quorate.lease.Contender;
@@ -42,10 +44,13 @@ public abstract class RevocationContract extends RecipeContract {
                 .isEqualTo(1);
 
         assertThat(await(next).token()).isGreaterThan(lease.token());
+        Entry stored =
+                await(b.getAsync(Key.of("/locks/orders~/42/~revocation"))).orElseThrow();
         assertThat(events).singleElement().satisfies(request -> {
             assertThat(request.requestedBy()).isEqualTo("b");
             // Holders log the reason, so that control characters arrive escaped.
             assertThat(request.reason()).isEqualTo("maintenance\\u000aat noon");
+            assertThat(request.since()).isEqualTo(stored.createdAt());
         });
     }
 

@@ -8,6 +8,7 @@ import io.quorate.config.ConfigModel;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -85,6 +86,23 @@ final class RevalidationTest extends ConfigModel {
         validations.set(0);
         pass(100);
         assertThat(validations).hasValue(0);
+    }
+
+    @Test
+    void rejectionCarriesTheTimeOfTheRefusal() {
+        Quorate client = open("a");
+        publish(client, 1);
+        ConfigWatcher<Limit> watcher = started(client, positiveLimit());
+        List<ConfigWatcher.Rejection> rejections = new ArrayList<>();
+        watcher.onRejection(rejections::add);
+        pass(60);
+        Instant published = client.context().clock().instant();
+
+        publish(client, -1);
+        pass(60);
+
+        assertThat(rejections).hasSize(1);
+        assertThat(rejections.get(0).at()).isBetween(published, published.plusSeconds(1));
     }
 
     private static ConfigWatcher.Builder<Limit> positiveLimit() {
