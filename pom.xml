@@ -113,6 +113,7 @@
     <hikari.version>7.1.0</hikari.version>
     <jackson2.version>2.23.1</jackson2.version>
     <jackson3.version>3.3.1</jackson3.version>
+    <jacoco.version>0.8.14</jacoco.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -927,6 +928,61 @@
             </plugin>
           </plugins>
         </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- .ci/coverage uses this profile. The tests of all modules append their execution data to one file. -->
+      <id>coverage</id>
+      <properties>
+        <coverage.directory>${maven.multiModuleProjectDirectory}/target/coverage</coverage.directory>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <id>coverage-agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>coverage.agent</propertyName>
+                  <destFile>${coverage.directory}/jacoco.exec</destFile>
+                  <includes>
+                    <include>io.quorate.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <argLine>@{coverage.agent} ${test.jvm} -XX:ActiveProcessorCount=${test.processors}</argLine>
+            </configuration>
+          </plugin>
+          <plugin>
+            <!-- JaCoCo's command line writes the report, because the goal report-aggregate needs another module. -->
+            <artifactId>maven-dependency-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>coverage-command</id>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <artifact>org.jacoco:org.jacoco.cli:${jacoco.version}:jar:nodeps</artifact>
+                  <outputDirectory>${coverage.directory}</outputDirectory>
+                  <stripVersion>true</stripVersion>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <profile>
