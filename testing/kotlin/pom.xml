@@ -21,6 +21,8 @@
     <jar.skipIfEmpty>true</jar.skipIfEmpty>
     <!-- The compiler of Spring Boot 3.5 does not run on JDK 25. -->
     <kotlin.version>2.4.21</kotlin.version>
+    <!-- The compiler runs inside Maven, and sets the system property idea.config.path for itself. Surefire restores all
+         system properties when the tests of another module end, so .mvn/jvm.config sets this one from the start. -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <kotlin.phase>test-compile</kotlin.phase>
   </properties>
