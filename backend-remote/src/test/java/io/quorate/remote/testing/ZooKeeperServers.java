@@ -6,6 +6,8 @@ import io.quorate.support.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -43,6 +45,7 @@ import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.RequestProcessor;
 import org.apache.zookeeper.server.ServerCnxn.DisconnectReason;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.watch.IWatchManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -328,14 +331,30 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
     }
 
     /**
-     * The number of watches clients hold, summed over the running servers; persistent ones count for each kind of
-     * event.
+     * Returns the number of watches that clients hold, summed over the running servers. A persistent watch counts
+     * twice, for the data and for the children. A recursive watch counts once.
      */
     @Override
     public int watches() {
         return running()
-                .mapToInt(server -> server.getZKDatabase().getDataTree().getWatchCount())
+                .map(server -> server.getZKDatabase().getDataTree())
+                .mapToInt(tree -> tree.getWatchCount() - recursiveChildWatches(tree))
                 .sum();
+    }
+
+    /** ZooKeeper 3.7 stores each recursive watch a second time, among the watches for children. */
+    private static int recursiveChildWatches(DataTree tree) {
+        try {
+            Method count = IWatchManager.class.getMethod("getRecursiveWatchQty");
+            Field childWatches = DataTree.class.getDeclaredField("childWatches");
+            childWatches.setAccessible(true);
+            return (int) count.invoke(childWatches.get(tree));
+        } catch (NoSuchMethodException e) {
+            // ZooKeeper 3.9 has neither this method nor the second copy.
+            return 0;
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("cannot count the server's recursive watches", e);
+        }
     }
 
     /** Every path that exists, except ZooKeeper's own and the root. */

@@ -100,6 +100,9 @@ abstract class ConfigFaultContract extends ConfigFileContract {
 
         eventually(() -> received.size() == 3, "each change arrives once");
         assertThat(received).containsExactly(5, 6, 7);
+        // The ticket has no watch for a moment after each write of the status, which could hide a surplus watch.
+        eventually(() -> status(b.configPublisher(NAME)).upToDate().size() == 1, "the last status is published");
+        catchUp(a);
         eventually(() -> recipeWatches() == 2, "one watch is left for the tree, and one for the ticket");
     }
 
