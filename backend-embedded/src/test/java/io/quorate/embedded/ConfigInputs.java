@@ -8,11 +8,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Random;
 
 /** Arbitrary bytes as the properties of a member, and as the file of its key. */
 public final class ConfigInputs {
 
-    private static final String KEY = "0f".repeat(32);
     private static final String COMPLETE =
             "cluster=c\nmember=1\nmember.1=a:1\nmember.2=b:2\nmember.3=c:3\ndirectory=d\nkey.file=secret\n";
 
@@ -24,7 +25,17 @@ public final class ConfigInputs {
                 input.length > 0 && (input[0] & 1) != 0 ? COMPLETE.getBytes(StandardCharsets.UTF_8) : new byte[0];
         byte[] all = Arrays.copyOf(start, start.length + input.length);
         System.arraycopy(input, 0, all, start.length, input.length);
-        withDirectory(all, KEY.getBytes(StandardCharsets.US_ASCII));
+        withDirectory(all, keyFor(input));
+    }
+
+    /**
+     * Returns a different key for each input. The fuzzer would learn a constant key and write it into the properties,
+     * which a refusal may quote.
+     */
+    private static byte[] keyFor(byte[] input) {
+        byte[] key = new byte[32];
+        new Random(Arrays.hashCode(input)).nextBytes(key);
+        return HexFormat.of().formatHex(key).getBytes(StandardCharsets.US_ASCII);
     }
 
     /** The file of a key: it is understood, or refused without being shown. */
@@ -43,7 +54,7 @@ public final class ConfigInputs {
                 if (Files.getFileStore(secret).supportsFileAttributeView(PosixFileAttributeView.class)) {
                     Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
                 }
-                load(file, isHidden(properties, key) ? new String(key, StandardCharsets.US_ASCII).strip() : " none ");
+                load(file, key);
             } finally {
                 Files.delete(secret);
                 Files.delete(file);
@@ -54,25 +65,23 @@ public final class ConfigInputs {
         }
     }
 
-    /**
-     * Whether the digits of the key are nowhere but in its file, so that a message that shows them has them from there.
-     */
-    private static boolean isHidden(byte[] properties, byte[] key) {
-        String digits = new String(key, StandardCharsets.US_ASCII).strip();
-        return digits.matches("[0-9a-fA-F]{32,}") && !new String(properties, StandardCharsets.UTF_8).contains(digits);
-    }
-
-    private static void load(Path file, String secret) {
+    private static void load(Path file, byte[] key) {
         try {
             MemberOptions config = MemberOptions.load(file);
-            if (config.toString().contains(secret)) {
+            if (shows(config.toString(), key)) {
                 throw new IllegalStateException("the key is shown");
             }
         } catch (IllegalArgumentException | IOException e) {
             String message = String.valueOf(e.getMessage());
-            if (!message.startsWith(file.toString()) || message.contains(secret)) {
+            if (!message.startsWith(file.toString()) || shows(message, key)) {
                 throw new IllegalStateException("a refusal that does not name the file, or shows the key", e);
             }
         }
+    }
+
+    /** Returns whether a text contains the key. A shorter key could be part of any message by chance. */
+    private static boolean shows(String text, byte[] key) {
+        String digits = new String(key, StandardCharsets.US_ASCII).strip();
+        return digits.matches("[0-9a-fA-F]{32,}") && text.contains(digits);
     }
 }
