@@ -170,7 +170,12 @@ public abstract class GroupContract extends RecipeContract {
         member.update(Bytes.utf8("new"));
         fixture().expire(session(client));
 
-        eventually(() -> size(group) == 1 && group.current().members().get(0).joined() > joined, "it has joined again");
+        eventually(
+                () -> {
+                    List<GroupMember> now = group.current().members();
+                    return now.size() == 1 && now.get(0).joined() > joined;
+                },
+                "it has joined again");
         assertThat(data(group)).containsExactly("new");
     }
 
