@@ -79,7 +79,7 @@ public final class ConfigInputs {
         }
     }
 
-    /** Returns whether a text contains the key. A shorter key could be part of any message by chance. */
+    /** Returns whether a string contains the key. Ignores a key of under 32 digits, which could match by chance. */
     private static boolean shows(String text, byte[] key) {
         String digits = new String(key, StandardCharsets.US_ASCII).strip();
         return digits.matches("[0-9a-fA-F]{32,}") && text.contains(digits);
