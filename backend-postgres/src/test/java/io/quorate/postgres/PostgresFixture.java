@@ -56,7 +56,7 @@ final class PostgresFixture extends RealTimeFixture {
     private @Nullable PostgresServer standby;
     private @Nullable Connection auditor;
     private Duration timeout = Duration.ofSeconds(6);
-    private @Nullable ServiceState stateAtClose;
+    private boolean hasPassedFinalAudit;
     private boolean isReusable = true;
 
     /** The proxy of one session. */
@@ -230,10 +230,9 @@ final class PostgresFixture extends RealTimeFixture {
     /** Leaves out overdue sessions. The server runs no job, so they stay until the next client comes. */
     @Override
     public ServiceState audit() {
-        if (stateAtClose != null) {
-            return stateAtClose;
-        }
-        if (query("select to_regnamespace('quorate') is null").equals("t")) {
+        // The contract also audits after close(), when another test may have the server.
+        if (hasPassedFinalAudit
+                || query("select to_regnamespace('quorate') is null").equals("t")) {
             return ServiceState.NOTHING;
         }
         String[] counts = query("""
@@ -288,9 +287,10 @@ final class PostgresFixture extends RealTimeFixture {
             });
             backends.forEach(Backend::close);
             server.restart();
-            // The contract audits after this call, when another test may have the server.
+            // An open that is still connecting outlives its backend. It creates a session, and then ends it.
+            eventually(() -> links.keySet().stream().noneMatch(Thread::isAlive), "the I/O threads have ended");
             eventually(() -> audit().equals(ServiceState.NOTHING), "the server keeps nothing");
-            stateAtClose = audit();
+            hasPassedFinalAudit = true;
             for (Link link : links.values()) {
                 link.proxy.close();
             }
