@@ -76,6 +76,10 @@ final class TlsChannel {
             while (advance(target)) {
                 // One read may bring several packets, and the selector does not know of those that are left.
             }
+            if (received.remaining() == received.capacity()) {
+                // No read could make progress, but the selector would report this socket again and again.
+                throw new SSLException("a record is larger than " + received.capacity() + " bytes");
+            }
         } catch (SSLException e) {
             if (!open) {
                 sendAlert();
