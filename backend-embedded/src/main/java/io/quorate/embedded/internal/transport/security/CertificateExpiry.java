@@ -45,18 +45,9 @@ final class CertificateExpiry {
         shown.put(self, List.copyOf(own));
     }
 
-    /**
-     * Stores the certificates that another member has shown, if a trusted authority signed them. Otherwise any client
-     * could claim to be that member.
-     *
-     * @return whether they were stored
-     */
-    boolean show(int member, List<X509Certificate> chain) {
-        boolean genuine = authority(chain).isPresent();
-        if (genuine) {
-            shown.put(member, List.copyOf(chain));
-        }
-        return genuine;
+    /** Stores the certificates that another member has shown. The caller has them from {@link #genuinePart}. */
+    void show(int member, List<X509Certificate> genuine) {
+        shown.put(member, List.copyOf(genuine));
     }
 
     /** Forgets the certificates of members that were removed. */
@@ -110,16 +101,39 @@ final class CertificateExpiry {
 
     /** Returns the trusted certificate that signed a chain, regardless of the dates. */
     private Optional<X509Certificate> authority(List<X509Certificate> chain) {
-        for (int i = 0; i < chain.size(); i++) {
-            X509Certificate certificate = chain.get(i);
-            Optional<X509Certificate> authority = trusted.stream()
-                    .filter(each -> each.equals(certificate) || hasSigned(each, certificate))
-                    .findFirst();
-            if (authority.isPresent() || i + 1 == chain.size() || !hasSigned(chain.get(i + 1), certificate)) {
-                return authority;
+        List<X509Certificate> genuine = genuinePart(chain);
+        return genuine.isEmpty() ? Optional.empty() : trustedIssuer(genuine.get(genuine.size() - 1));
+    }
+
+    /**
+     * Returns the certificates that lead from the first one of a chain to a trusted authority, regardless of their
+     * dates. Returns none if there is no such path.
+     *
+     * <p>The chain may come from a stranger, whose key can make a single verification take hours. So this method
+     * verifies from the authority downwards, and uses a key only after it has verified the certificate of that key.
+     */
+    List<X509Certificate> genuinePart(List<X509Certificate> chain) {
+        int top = 0;
+        while (top < chain.size() && trustedIssuer(chain.get(top)).isEmpty()) {
+            top++;
+        }
+        if (top == chain.size()) {
+            return List.of();
+        }
+        for (int i = top; i > 0; i--) {
+            boolean isAuthority = chain.get(i).getBasicConstraints() >= 0;
+            if (!isAuthority || !hasSigned(chain.get(i), chain.get(i - 1))) {
+                return List.of();
             }
         }
-        return Optional.empty();
+        return chain.subList(0, top + 1);
+    }
+
+    /** Returns the trusted certificate that has signed a certificate, or that equals it. */
+    private Optional<X509Certificate> trustedIssuer(X509Certificate certificate) {
+        return trusted.stream()
+                .filter(each -> each.equals(certificate) || hasSigned(each, certificate))
+                .findFirst();
     }
 
     private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {

@@ -7,7 +7,12 @@ import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Uses Java's trust manager, and explains to operators why it refused a certificate. Thread-safe. */
+/**
+ * Uses Java's trust manager, and explains to operators why it refused a member's certificate. Thread-safe.
+ *
+ * <p>Only the port for ZooKeeper clients uses an {@link SSLEngine}. One thread serves all of its clients, so a refusal
+ * there gets no explanation beyond Java's own.
+ */
 final class ExplainingTrust extends X509ExtendedTrustManager {
 
     private interface Check {
@@ -44,12 +49,12 @@ final class ExplainingTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        explain(chain, () -> java.checkClientTrusted(chain, type, engine));
+        java.checkClientTrusted(chain, type, engine);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        explain(chain, () -> java.checkServerTrusted(chain, type, engine));
+        java.checkServerTrusted(chain, type, engine);
     }
 
     @Override

@@ -98,16 +98,26 @@ public final class TlsSecurity implements PeerSecurity {
                 .orElse("");
     }
 
-    /** Stores the certificates of another member, and returns the members to which they belong. */
+    /**
+     * Stores the certificates of another member, and returns the members to which they belong. It reads and stores only
+     * certificates that a trusted authority vouches for, because a stranger can send any others.
+     */
     private List<Integer> show(List<X509Certificate> chain) {
+        List<X509Certificate> genuine = expiry.genuinePart(chain);
+        if (genuine.isEmpty()) {
+            return List.of();
+        }
         try {
-            PeerCertificate shown = PeerCertificate.of(chain.get(0));
+            PeerCertificate shown = PeerCertificate.of(genuine.get(0));
             List<Integer> fitting = principals.keySet().stream()
                     .filter(member -> shown.fits(identity(member)))
                     .toList();
             // A certificate for several members does not say which one has shown it. Each of them warns of its own.
-            boolean isOfOneOther = fitting.size() == 1 && !fitting.contains(self);
-            return isOfOneOther && expiry.show(fitting.get(0), chain) ? fitting : List.of();
+            if (fitting.size() != 1 || fitting.contains(self)) {
+                return List.of();
+            }
+            expiry.show(fitting.get(0), genuine);
+            return fitting;
         } catch (IOException e) {
             return List.of();
         }
