@@ -59,11 +59,11 @@ final class LibpqVariables {
         if (source.getSslRootCert() == null && isSet("PGSSLROOTCERT")) {
             source.setSslRootCert(get("PGSSLROOTCERT"));
         }
-        String root = source.getSslRootCert() == null ? get("HOME") + "/.postgresql/root.crt" : source.getSslRootCert();
-        boolean usesVariables = isSet("PGSSLMODE") || isSet("PGREQUIRESSL") || isSet("PGSSLROOTCERT");
+        String named = source.getSslRootCert();
+        String root = named == null || named.isEmpty() ? get("HOME") + "/.postgresql/root.crt" : named;
         if (root.equals("system")) {
             useTrustStore(root.equals(get("PGSSLROOTCERT")) ? "PGSSLROOTCERT=system" : "sslrootcert=system");
-        } else if (usesVariables && !root.isEmpty() && new File(root).exists()) {
+        } else if (new File(root).exists()) {
             source.setSslRootCert(root);
             // In this mode, libpq checks the certificate if it has a root certificate. The driver never does.
             if ("require".equals(source.getSslMode())) {

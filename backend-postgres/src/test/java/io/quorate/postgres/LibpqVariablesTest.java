@@ -131,6 +131,25 @@ final class LibpqVariablesTest {
         }
     }
 
+    /** The home directory OTHER/.. has a root certificate of the wrong authority, and OWN has none. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            SECURE?sslmode=require&sslrootcert=OTHER/ca.crt     | HOME=OWN                   | refused   | 14
+            SECURE?sslmode=require&sslrootcert=OWN/ca.crt       | HOME=OTHER/..              | encrypted | 14
+            MISNAMED?sslmode=require&sslrootcert=OWN/ca.crt     | HOME=OWN                   | encrypted | 14
+            SECURE?sslmode=require&sslrootcert=missing          | HOME=OTHER/..              | encrypted | 14
+            SECURE?sslmode=require                              | HOME=OWN                   | encrypted | 14
+            SECURE?sslmode=require                              | HOME=OTHER/..              | refused   | 15
+            SECURE?sslmode=require&sslrootcert=                 | HOME=OTHER/..              | refused   | 15
+            SECURE?sslrootcert=OTHER/ca.crt                     | PGSSLMODE=require          | refused   | 14
+            SECURE?sslmode=require&sslrootcert=OTHER/ca.crt     | PGSSLROOTCERT=OWN/ca.crt   | refused   | 14
+            SECURE?sslmode=require&sslrootcert=OWN/ca.crt       | PGSSLROOTCERT=OTHER/ca.crt | encrypted | 14
+            PLAIN?sslrootcert=OTHER/ca.crt                      | HOME=OTHER/..              | clear     | 14
+            """)
+    void uriChecksTheServerAsPsqlDoes(String server, String variables, String expected, int oldestPsql) {
+        connectionIsAsProtectedAsThatOfPsql(server, variables, expected, oldestPsql);
+    }
+
     /** These are the intended differences from {@code psql}. The guide has the same list. */
     @ParameterizedTest
     @ValueSource(
