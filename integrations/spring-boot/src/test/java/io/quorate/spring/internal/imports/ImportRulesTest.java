@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -235,6 +237,35 @@ final class ImportRulesTest extends ImportFixture {
         assertRefused(set("shop.any" + ".a".repeat(20), "1"), "16 levels");
         assertRefused(document("a.b.c.d.e.f: [" + "1,".repeat(1_500) + "]"), "10000 levels in total");
         assertRefused(set("shop.url", "${shop.x9}").setAll(HostileInput.placeholders(9, 10)), "too long");
+    }
+
+    /** The time that Spring needs to parse a name grows with the square of its levels. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "? spring.config.activate.%s\n: 1",
+                "spring.config.activate.on-profile: other\n? %s\n: 1",
+                "spring.config.activate.on-profile: other\n? %1$s\n: {? %1$s : 1}"
+            })
+    void lengthOfAKeyIsCheckedFirst(String document) throws InterruptedException {
+        start(Shop.class, IMPORT, ARGUMENTS);
+
+        assertRefused(document(document.formatted("a.".repeat(document.contains("{") ? 300 : 600))), "1024 characters");
+    }
+
+    @Test
+    void levelsInTheNamesOfPlaceholdersAreLimited() throws InterruptedException {
+        start(Shop.class, IMPORT, ARGUMENTS);
+        String name = "a.".repeat(20_000) + "a";
+
+        assertRefused(set("shop.url", "${" + name + "}"), "too long");
+        assertRefused(set("shop.url", "${a" + "[0]".repeat(20_000) + "}"), "too long");
+        assertRefused(set("shop.url", "${${shop.x}}").set("shop.x", name), "too long");
+        assertRefused(set("shop.url", ("${" + "a.".repeat(4_000) + "a}").repeat(12)), "too long");
+        // Spring also looks up a placeholder together with its default.
+        assertThat(prices.check(set("shop.url", "${hosts:" + "10.0.0.1,".repeat(1_000) + "}"))
+                        .reasons())
+                .isEmpty();
     }
 
     @Test
