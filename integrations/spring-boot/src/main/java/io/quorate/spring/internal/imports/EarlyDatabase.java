@@ -33,9 +33,7 @@ record EarlyDatabase(String url, Properties driverProperties) {
                 || !isPresent("org.springframework.jdbc.core.JdbcTemplate")) {
             return Optional.empty();
         }
-        boolean isHikari =
-                isPresent(HIKARI) && text(binder, "type").orElse(HIKARI).equals(HIKARI);
-        Binder pool = isHikari ? binder : new Binder();
+        Binder pool = isHikari(binder) ? binder : new Binder();
         String url = text(pool, "hikari.jdbc-url").or(() -> text(binder, "url")).orElse("");
         if (!url.contains(":postgresql:") || hasOtherTarget(binder)) {
             return Optional.empty();
@@ -57,9 +55,24 @@ record EarlyDatabase(String url, Properties driverProperties) {
         return Optional.of(new EarlyDatabase(url, driver));
     }
 
+    /** Returns the name of a setting that protects or redirects the pool's connections, but not this one. */
+    Optional<String> unappliedSetting(Binder binder) {
+        return new PoolProperties(binder, url, isHikari(binder)).firstUnapplied();
+    }
+
+    private static boolean isHikari(Binder binder) {
+        return isPresent(HIKARI) && text(binder, "type").orElse(HIKARI).equals(HIKARI);
+    }
+
     /** Returns whether a setting makes the data source ignore the URL. */
     private static boolean hasOtherTarget(Binder binder) {
-        return Stream.of("jndi-name", "hikari.data-source-class-name", "tomcat.url", "dbcp2.url", "oracleucp.url")
+        return Stream.of(
+                        "jndi-name",
+                        "hikari.data-source-class-name",
+                        "tomcat.url",
+                        "tomcat.data-source-jndi",
+                        "dbcp2.url",
+                        "oracleucp.url")
                 .anyMatch(name -> text(binder, name).isPresent());
     }
 

@@ -126,7 +126,7 @@ final class EarlyRead {
         return snapshot.filter(any -> isNewest);
     }
 
-    /** Returns whether this read has tried to get the values, and has failed. */
+    /** Returns whether this read has failed to get the values, or has refused to connect. */
     boolean hasFailed() {
         return hasFailed;
     }
@@ -188,6 +188,16 @@ final class EarlyRead {
         // A private backend lives in memory, so a new one would have nothing to read.
         boolean hasUri = StringUtils.hasText(uri) && !BackendChoice.PRIVATE.equals(uri);
         if (!hasUri && database.isEmpty()) {
+            return;
+        }
+        // This binder records nothing, so an import may still set a placeholder in another setting of the pool.
+        Optional<String> unapplied = database.flatMap(
+                jdbc -> jdbc.unappliedSetting(Binder.get(RecordingSource.copy(environment, UnaryOperator.identity()))));
+        if (unapplied.isPresent()) {
+            advice = "Quorate has not connected earlier, because " + unapplied.get() + " protects or redirects the"
+                    + " connection, and only the pool can apply it. Set quorate.uri, with the same server and TLS"
+                    + " settings.";
+            hasFailed = true;
             return;
         }
         Quorate.Builder builder = Quorate.builder().operationTimeout(client.operationTimeout());
