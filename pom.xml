@@ -106,6 +106,7 @@
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
+    <commons-cli.version>1.9.0</commons-cli.version>
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.42.0</errorprone.version>
     <guava.version>33.8.0-jre</guava.version>

@@ -57,6 +57,13 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- zkCli needs it. A test runs the guide's commands. -->
+      <groupId>commons-cli</groupId>
+      <artifactId>commons-cli</artifactId>
+      <version>${commons-cli.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -14,6 +14,7 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.lease.LockLease;
+import io.quorate.remote.ZooKeeperOptions.AccessControl;
 import io.quorate.remote.ZooKeeperOptions.Authentication;
 import io.quorate.remote.ZooKeeperOptions.Secret;
 import io.quorate.remote.testing.ZooKeeperServers;
@@ -32,11 +33,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.NoAuthException;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.ZooKeeperMain;
 import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -132,6 +137,62 @@ final class ZooKeeperOperatorTest {
 
         var pool = quorate(backend(config("reader")), "reader").watchConfig("pool");
         assertThat(pool.current().value().getInt("size", 0)).isEqualTo(8);
+    }
+
+    /** Follows "Add a login later" in the guide. */
+    @Test
+    void guidesStepsCloseTheNodesThatPrecedeALogin() throws Exception {
+        ZooKeeperOptions closed = config("shop").toBuilder()
+                .authentication(new Authentication.Digest("shop", Secret.of("password")))
+                .build();
+        ZooKeeperOptions open =
+                closed.toBuilder().accessControl(new AccessControl.Open()).build();
+        ZooKeeper stranger = raw();
+        Quorate anonymous = quorate(backend(config("shop")), "anonymous");
+        anonymous.configPublisher("pool").publish(ConfigUpdate.create().set("size", "8"));
+        anonymous.lock("orders").acquire().close();
+
+        // Step 1: instances with and without the login share new nodes.
+        Quorate first = quorate(backend(open), "first");
+        first.lock("new").acquire().close();
+        anonymous.lock("new").acquire().close();
+        await(anonymous.closeAsync());
+
+        // Step 2: a stranger can still take a lock away.
+        Quorate second = quorate(backend(closed), "second");
+        second.lock("newer").acquire().close();
+        first.lock("newer").acquire().close();
+        await(first.closeAsync());
+        LockLease stolen = second.lock("orders").acquire();
+        stranger.delete(server.ephemeralsBelow("/shop/locks/orders").iterator().next(), -1);
+        stolen.close();
+        LockLease held = second.lock("orders").acquire();
+
+        // Step 3, while the lock is held.
+        ZooKeeper operator = raw();
+        ZooKeeperMain zkCli = new ZooKeeperMain(operator);
+        zkCli.executeLine("addauth digest shop:password");
+        zkCli.executeLine("setAcl -R /shop auth::cdrwa");
+
+        assertThat(server.ephemeralsBelow("/shop/locks/orders")).hasSize(1).allSatisfy(ticket -> {
+            assertThatThrownBy(() -> stranger.delete(ticket, -1)).isInstanceOf(NoAuthException.class);
+        });
+        assertThatThrownBy(() -> stranger.getChildren("/shop", false)).isInstanceOf(NoAuthException.class);
+        Id login = new Id("digest", DigestAuthenticationProvider.generateDigest("shop:password"));
+        for (String path : ZKUtil.listSubTreeBFS(operator, "/shop")) {
+            try {
+                assertThat(operator.getACL(path, null)).as(path).containsExactly(new ACL(Perms.ALL, login));
+            } catch (KeeperException.NoNodeException e) {
+                // The server has removed an empty queue, or the session has replaced one of its nodes.
+            }
+        }
+        Quorate third = quorate(backend(closed), "third");
+        assertThat(third.lock("orders").tryAcquire()).isEmpty();
+        assertThat(held.isHeld()).isTrue();
+        held.close();
+        assertThat(third.lock("orders").tryAcquire()).isPresent();
+        assertThat(third.watchConfig("pool").current().value().getInt("size", 0))
+                .isEqualTo(8);
     }
 
     private static void permit(ZooKeeper raw, String path, int rights) throws Exception {
