@@ -30,7 +30,6 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.security.spec.DSAPublicKeySpec;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +63,9 @@ final class HostileTlsTest {
 
     /** The longest chain that Java reads from a server. */
     private static final int LONGEST_CHAIN = 10;
+
+    /** The stranger verifies the member's handshake, and Java and the member each verify up to two certificates. */
+    private static final int MOST_VERIFICATIONS = 5;
 
     private enum End {
         MEMBER_PORT,
@@ -120,7 +122,7 @@ final class HostileTlsTest {
                     assertThat(keys)
                             .as("%s, with %s over %s", chain.getKey(), key.getAlgorithm(), protocol)
                             .isSubsetOf(authorityKeys.getPublic(), memberKeys.getPublic(), clientKeys.getPublic())
-                            .hasSizeLessThanOrEqualTo(2 * LONGEST_CHAIN);
+                            .hasSizeLessThanOrEqualTo(MOST_VERIFICATIONS);
                     used.addAll(keys);
                 }
             }
@@ -190,7 +192,10 @@ final class HostileTlsTest {
                 "a member's real certificate before a forged one",
                 List.of(signed(leaf(OTHER_MEMBER, memberKeys.getPublic(), AUTHORITY)), twin));
         List<X509Certificate> longest = new ArrayList<>(List.of(first));
-        longest.addAll(Collections.nCopies(LONGEST_CHAIN - 1, forged));
+        while (longest.size() < LONGEST_CHAIN) {
+            // Each certificate is new, because Java caches the result of a verification.
+            longest.add(authority("x" + longest.size(), key, AUTHORITY).forgedFor(authorityKeys.getPublic()));
+        }
         chains.put("the longest chain", longest);
         return chains;
     }

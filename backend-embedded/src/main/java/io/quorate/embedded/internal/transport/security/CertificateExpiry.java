@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +28,12 @@ final class CertificateExpiry {
 
     /** Warns only in the last quarter of a lifetime, because cert-manager normally renews when a third is left. */
     private static final int PARTS_OF_LIFE = 4;
+
+    /**
+     * The number of certificates of one chain whose claim to a trusted issuer is verified. An honest chain needs the
+     * second attempt if the authority has certified its own new key.
+     */
+    private static final int MAX_CLAIMS = 2;
 
     private final LongSupplier wallMillis;
     private final Map<Integer, List<X509Certificate>> shown = new ConcurrentSkipListMap<>();
@@ -113,11 +120,13 @@ final class CertificateExpiry {
      * verifies from the authority downwards, and uses a key only after it has verified the certificate of that key.
      */
     List<X509Certificate> genuinePart(List<X509Certificate> chain) {
-        int top = 0;
-        while (top < chain.size() && trustedIssuer(chain.get(top)).isEmpty()) {
-            top++;
-        }
-        if (top == chain.size()) {
+        int top = IntStream.range(0, chain.size())
+                .filter(i -> claimsTrust(chain.get(i)))
+                .limit(MAX_CLAIMS)
+                .filter(i -> trustedIssuer(chain.get(i)).isPresent())
+                .findFirst()
+                .orElse(-1);
+        if (top < 0) {
             return List.of();
         }
         for (int i = top; i > 0; i--) {
@@ -129,6 +138,15 @@ final class CertificateExpiry {
         return chain.subList(0, top + 1);
     }
 
+    /** Returns whether a certificate is trusted, or names a trusted issuer. Verifies no signature. */
+    private boolean claimsTrust(X509Certificate certificate) {
+        return trusted.stream().anyMatch(each -> each.equals(certificate) || isNamedAsIssuer(each, certificate));
+    }
+
+    private static boolean isNamedAsIssuer(X509Certificate issuer, X509Certificate certificate) {
+        return issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal());
+    }
+
     /** Returns the trusted certificate that has signed a certificate, or that equals it. */
     private Optional<X509Certificate> trustedIssuer(X509Certificate certificate) {
         return trusted.stream()
@@ -137,7 +155,7 @@ final class CertificateExpiry {
     }
 
     private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
-        if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+        if (!isNamedAsIssuer(issuer, certificate)) {
             return false;
         }
         try {
