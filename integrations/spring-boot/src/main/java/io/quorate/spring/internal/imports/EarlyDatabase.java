@@ -1,6 +1,7 @@
 package io.quorate.spring.internal.imports;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -21,7 +22,17 @@ record EarlyDatabase(String url, Properties driverProperties) {
 
     private static final String PREFIX = "spring.datasource.";
     private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
+
+    /** The pools that Spring Boot configures, in the order in which it prefers them. */
+    private static final List<Pool> POOLS = List.of(
+            new Pool("hikari", HIKARI),
+            new Pool("tomcat", "org.apache.tomcat.jdbc.pool.DataSource"),
+            new Pool("dbcp2", "org.apache.commons.dbcp2.BasicDataSource"),
+            new Pool("oracleucp", "oracle.ucp.jdbc.PoolDataSource"));
+
     private static final Pattern TIMEOUT_IN_URL = Pattern.compile("[?&](login|socket)Timeout=");
+
+    private record Pool(String prefix, String type) {}
 
     /**
      * Reads the settings. Returns empty if the database is not PostgreSQL, or if only the bean can know its host.
@@ -57,7 +68,18 @@ record EarlyDatabase(String url, Properties driverProperties) {
 
     /** Returns the name of a setting that protects or redirects the pool's connections, but not this one. */
     Optional<String> unappliedSetting(Binder binder) {
-        return new PoolProperties(binder, url, isHikari(binder)).firstUnapplied();
+        return new PoolProperties(binder, url, isHikari(binder), unusedPools(binder)).firstUnapplied();
+    }
+
+    /** Returns the prefixes of the pools that Spring Boot has not chosen. Returns none if the pool is unknown. */
+    private static List<String> unusedPools(Binder binder) {
+        Optional<String> type = text(binder, "type");
+        return POOLS.stream()
+                .filter(pool -> type.map(pool.type()::equals).orElseGet(() -> isPresent(pool.type())))
+                .limit(1)
+                .flatMap(chosen -> POOLS.stream().filter(pool -> !pool.equals(chosen)))
+                .map(Pool::prefix)
+                .toList();
     }
 
     private static boolean isHikari(Binder binder) {

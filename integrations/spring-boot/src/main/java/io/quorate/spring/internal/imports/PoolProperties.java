@@ -21,8 +21,9 @@ import org.springframework.boot.context.properties.bind.Binder;
  *
  * @param url the JDBC URL that the import would use
  * @param isHikari whether Hikari is the pool, in which case the import applies its map {@code data-source-properties}
+ * @param unusedPools the prefixes of the pools whose settings have no effect, such as {@code tomcat}
  */
-record PoolProperties(Binder binder, String url, boolean isHikari) {
+record PoolProperties(Binder binder, String url, boolean isHikari, List<String> unusedPools) {
 
     private static final String PREFIX = "spring.datasource";
     private static final String HIKARI_FILE = "hikaricp.configurationFile";
@@ -61,6 +62,9 @@ record PoolProperties(Binder binder, String url, boolean isHikari) {
     }
 
     private boolean isUnapplied(String name, String value) {
+        if (unusedPools.stream().anyMatch(name::startsWith)) {
+            return false;
+        }
         Matcher forDriver = FOR_DRIVER.matcher(name);
         if (!forDriver.matches()) {
             return URL_OF_POOL.matcher(name).matches() && matters("url", value);

@@ -235,10 +235,10 @@ final class EarlyImportTest extends EarlyImportFixture {
                     .hasMessageContaining("its own connection with quorate.uri");
             start(shop, "quorate:pool?allow=spring.datasource", "--quorate.uri=" + server.uri(), url)
                     .close();
-            // The data source is Hikari's, so it connects although the server has no TLS.
-            String tls = "--spring.datasource.tomcat.connection-properties=sslmode=require;sslpassword=hunter2";
+            // This setting is for Druid. The data source is Hikari's, so it connects although the server has no TLS.
+            String tls = "--spring.datasource.druid.connection-properties=sslmode=require;sslpassword=hunter2";
             assertThatThrownBy(() -> start(shop, IMPORT, "--quorate.uri=", url, tls))
-                    .hasMessageContainingAll("spring.datasource.tomcat.connection-properties", "Set quorate.uri")
+                    .hasMessageContainingAll("spring.datasource.druid.connection-properties", "Set quorate.uri")
                     .hasMessageNotContaining("hunter2");
             start(shop, IMPORT, "--quorate.uri=" + server.uri(), url, tls).close();
             assertThatThrownBy(() -> start(shop, location, "--quorate.uri=", url, "--quorate.unknown=1"))
