@@ -39,13 +39,15 @@ spec:
       containers:
         - name: shop
           image: registry.example/shop:1
-          envFrom:
-            - configMapRef: {name: shop-bootstrap}
           env:
             # The three settings of the member.
             - {name: QUORATE_MEMBER_ADDRESSES, value: "shop-{ordinal}.shop-members:7400"}
             - {name: QUORATE_MEMBER_DIRECTORY, value: /data/quorate}
             - {name: QUORATE_MEMBER_TLS_DIRECTORY, value: /tls}
+            # The supervisor may write to this map, so read only one key. Other variables could run code in the pod.
+            - name: QUORATE_MEMBER_BOOTSTRAP
+              valueFrom:
+                configMapKeyRef: {name: shop-bootstrap, key: QUORATE_MEMBER_BOOTSTRAP, optional: true}
             # No pod is ready without a quorum. The supervisor and the disruption budget rely on that.
             - {name: QUORATE_REQUIREDFORHEALTH, value: "true"}
             # Optional: a loopback port for the command line, which kubectl port-forward reaches.

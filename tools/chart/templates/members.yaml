@@ -45,12 +45,14 @@ spec:
       containers:
         - name: quorate
           image: {{ required "set image to one that you have built from Quorate's Dockerfile" .Values.image | quote }}
-          envFrom:
-            - configMapRef: {name: {{ $name }}-bootstrap}
           env:
             {{- range $key, $value := merge $env .Values.env }}
             - {name: {{ quote $key }}, value: {{ quote $value }}}
             {{- end }}
+            # The supervisor may write to this map, so read only one key. Other variables could run code in the pod.
+            - name: QUORATE_MEMBER_BOOTSTRAP
+              valueFrom:
+                configMapKeyRef: {name: {{ $name }}-bootstrap, key: QUORATE_MEMBER_BOOTSTRAP, optional: true}
           ports:
             - {name: monitor, containerPort: 2182}
             - {name: clients, containerPort: 2281}

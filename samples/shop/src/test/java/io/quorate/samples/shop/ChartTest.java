@@ -71,6 +71,24 @@ final class ChartTest {
         cluster.awaitOutput("kubectl get configmap quorate-bootstrap -o jsonpath={.data}", "false");
     }
 
+    /** A variable such as JDK_JAVA_OPTIONS would run a command beside the member's key. */
+    @Test
+    void supervisorCannotSetOtherVariablesOfAMember() {
+        install();
+        cluster.awaitOutput("kubectl get configmap quorate-bootstrap -o jsonpath={.data}", "false");
+
+        shell.run(
+                "kubectl patch configmap quorate-bootstrap --as $1 --patch \"$2\"",
+                "system:serviceaccount:default:quorate-supervisor",
+                "data: {JDK_JAVA_OPTIONS: -Dinjected}");
+        shell.run("kubectl delete pod quorate-0");
+        cluster.awaitRollout("quorate", 3);
+
+        assertThat(shell.run("kubectl exec quorate-0 -- printenv"))
+                .contains("QUORATE_MEMBER_BOOTSTRAP=false")
+                .doesNotContain("injected");
+    }
+
     @Test
     void neitherABadUpdateNorADrainTakesTheQuorum() throws Exception {
         shell.run("helm install quorate archive/chart --set image=missing");
@@ -118,6 +136,11 @@ final class ChartTest {
         shell.run("helm lint --strict archive/chart --set image=any,metrics.podMonitor.enabled=true");
         assertThat(shell.run("helm show chart archive/chart"))
                 .contains("appVersion: " + shell.run("quorate --version | cut -d ' ' -f 2"));
+    }
+
+    private void install() {
+        shell.run("helm install quorate archive/chart --set image=registry.example/quorate:1");
+        cluster.awaitRollout("quorate", 3);
     }
 
     private static String forChart(String heading) throws IOException {

@@ -69,17 +69,29 @@ record ContainerCommand(Shell shell, KubernetesApi api, JsonNode pod, Image imag
         all.put("KUBERNETES_SERVICE_HOST", KubernetesApi.GATEWAY);
         all.put("KUBERNETES_SERVICE_PORT", "6443");
         for (JsonNode source : container().path("envFrom")) {
-            api.send(
-                            "GET",
-                            CORE + "configmaps/"
-                                    + source.at("/configMapRef/name").asString(),
-                            "")
-                    .path("data")
-                    .forEachEntry((key, value) -> all.put(key, value.asString()));
+            configMap(source.path("configMapRef")).forEachEntry((key, value) -> all.put(key, value.asString()));
         }
         for (JsonNode variable : container().path("env")) {
-            all.put(variable.path("name").asString(), variable.path("value").asString(""));
+            String name = variable.path("name").asString();
+            JsonNode source = variable.at("/valueFrom/configMapKeyRef");
+            if (source.isMissingNode()) {
+                all.put(name, variable.path("value").asString(""));
+                continue;
+            }
+            JsonNode value = configMap(source).path(source.path("key").asString());
+            if (value.isMissingNode()) {
+                assertThat(source.path("optional").asBoolean(false))
+                        .as("%s is optional", name)
+                        .isTrue();
+            } else {
+                all.put(name, value.asString());
+            }
         }
         return all;
+    }
+
+    private JsonNode configMap(JsonNode reference) throws IOException, InterruptedException {
+        return api.send("GET", CORE + "configmaps/" + reference.path("name").asString(), "")
+                .path("data");
     }
 }

@@ -16,7 +16,9 @@ import io.quorate.support.Gate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 @Gate
@@ -58,6 +60,26 @@ final class ManifestTest {
 
         assertThat(pod.getContainers().get(0).getCommand())
                 .endsWith(Files.readString(Path.of("../../tools/chart/files/supervisor.sh")));
+    }
+
+    /** The supervisor may patch a ConfigMap. A variable or a file of its choice could run code in a member. */
+    @Test
+    void podsReadOnlyTheBootstrapFlagFromAConfigMap() throws IOException {
+        String flag = "- name: QUORATE_MEMBER_BOOTSTRAP\\s+valueFrom:\\s+configMapKeyRef:";
+
+        assertThat(publishedFiles())
+                .allSatisfy(file -> assertThat(
+                                Files.readString(file).replaceAll(flag, "").lines())
+                        .as("%s", file)
+                        .filteredOn(line -> line.matches(".*(envFrom|configMap|\\$\\(QUORATE_MEMBER_BOOTSTRAP).*"))
+                        .isEmpty());
+    }
+
+    private static List<Path> publishedFiles() throws IOException {
+        try (Stream<Path> samples = Files.list(Manifest.FILE.getParent());
+                Stream<Path> templates = Files.list(Path.of("../../tools/chart/templates"))) {
+            return Stream.concat(samples, templates).toList();
+        }
     }
 
     @Test
