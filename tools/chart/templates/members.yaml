@@ -29,7 +29,7 @@ spec:
     spec:
       {{- include "quorate.pod" . | nindent 6 }}
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: 120 # includes the pause of preStop
       securityContext:
         runAsNonRoot: true
         fsGroup: 10002
@@ -70,6 +70,11 @@ spec:
             httpGet: {path: /live, port: monitor}
             periodSeconds: 10
             timeoutSeconds: 5
+          lifecycle:
+            # A client's JVM caches an address for 30 seconds. This member keeps serving until the clients can find
+            # the pod that was replaced before it. The action sleep needs Kubernetes 1.30, as Chart.yaml says.
+            preStop:
+              sleep: {seconds: 30}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false

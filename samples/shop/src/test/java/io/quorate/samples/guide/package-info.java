@@ -1,4 +1,4 @@
-/** The first examples of the pages about Spring Boot, as an application beside the shop. */
+/** Examples of the pages about Spring Boot and the Helm chart. They are separate from the shop. */
 @NullMarked
 package io.quorate.samples.guide;
 

@@ -4,11 +4,13 @@ import static io.quorate.samples.shop.KubernetesApi.CORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.samples.guide.ChartClient;
 import io.quorate.support.Full;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -22,6 +24,8 @@ final class ChartTest {
 
     private static final String UPGRADE = "helm upgrade quorate archive/chart --reuse-values ";
     private static final String POLICY = "kubectl get pdb quorate -o jsonpath={.spec.unhealthyPodEvictionPolicy}";
+    private static final String PRINTED_URI = "$(helm get notes quorate | grep zookeeper:)";
+    private static final String CLIENT_MOUNTS = "dns:/dns:ro secrets/quorate-client:/tls:ro";
 
     private final Shell shell;
     private final Cluster cluster;
@@ -69,6 +73,36 @@ final class ChartTest {
         shell.run(Cluster.guide("Restore a backup of the chart").replace("FILE", newest + " --yes --clients-stopped"));
         assertDataAndRisingToken();
         cluster.awaitOutput("kubectl get configmap quorate-bootstrap -o jsonpath={.data}", "false");
+    }
+
+    /** Each pod returns at a new address, while the client's JVM still has the former one in its cache. */
+    @Test
+    void clientWithTheDefaultsKeepsItsLockDuringAnUpgrade() throws Exception {
+        install();
+        List<String> formerAddresses = cluster.endpoints("quorate-members");
+        Image application = new Image(shell).withApplication(ChartClient.class);
+        Process holder = shell.start(
+                Path.of("logs/holder.log"),
+                "exec run-in-root \"$1\" rw localhost " + CLIENT_MOUNTS
+                        + " -- env -i PATH=\"$JAVA_HOME/bin\" \"${@:2}\" " + PRINTED_URI,
+                Stream.concat(Stream.of(application.root), application.entryPoint.stream())
+                        .toArray());
+        try {
+            cluster.eventually(
+                    () -> assertThat(!holder.isAlive() || cluster.log("holder").contains("is held"))
+                            .isTrue());
+            assertThat(cluster.log("holder")).contains("The lock is held.");
+
+            shell.run(UPGRADE + "--set backups.keep=12");
+            cluster.awaitRollout("quorate", 3);
+            assertThat(cluster.endpoints("quorate-members")).doesNotContainAnyElementsOf(formerAddresses);
+
+            holder.getOutputStream().close();
+            holder.waitFor();
+            assertThat(cluster.log("holder")).contains("The lock is still held.");
+        } finally {
+            Shell.kill(holder);
+        }
     }
 
     /** A variable such as JDK_JAVA_OPTIONS would run a command beside the member's key. */
@@ -175,8 +209,8 @@ final class ChartTest {
     /** Runs the command line outside the pods, with the URI and the certificate that the chart's notes name. */
     private String client(String arguments) {
         return shell.run(
-                "run-in-root \"$1\" rw localhost dns:/dns:ro secrets/quorate-client:/tls:ro -- /opt/quorate/bin/quorate"
-                        + " --tls-dir /tls --uri $(helm get notes quorate | grep zookeeper:)?connectionTimeout=60s "
+                "run-in-root \"$1\" rw localhost " + CLIENT_MOUNTS + " -- /opt/quorate/bin/quorate"
+                        + " --tls-dir /tls --uri " + PRINTED_URI + "?connectionTimeout=60s "
                         + arguments,
                 image.root);
     }

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 @Gate
 final class ManifestTest {
 
+    private static final Path TEMPLATES = Path.of("../../tools/chart/templates");
+
     @Test
     void partsOfTheManifestFitTogether() throws IOException {
         Manifest manifest = Manifest.parse(Files.readString(Manifest.FILE));
@@ -77,9 +79,16 @@ final class ManifestTest {
 
     private static List<Path> publishedFiles() throws IOException {
         try (Stream<Path> samples = Files.list(Manifest.FILE.getParent());
-                Stream<Path> templates = Files.list(Path.of("../../tools/chart/templates"))) {
+                Stream<Path> templates = Files.list(TEMPLATES)) {
             return Stream.concat(samples, templates).toList();
         }
+    }
+
+    /** ChartTest may pass without the pause, because a busy machine takes long to replace the pods. */
+    @Test
+    void chartPausesAsLongAsAJvmCachesAnAddress() throws IOException {
+        assertThat(Files.readString(TEMPLATES.resolve("members.yaml")))
+                .containsPattern("preStop:\\s+sleep: \\{seconds: 30}");
     }
 
     @Test

@@ -130,6 +130,10 @@ final class PodWorker {
             terminated = true;
             process.destroy();
         }
+        if (!terminated) {
+            // The kubelet keeps probing readiness during the hook, and the supervisor sees the result.
+            report("Running", passes("readinessProbe"));
+        }
         assertThat(seconds)
                 .as("grace period of %s", name)
                 .isLessThan(pod.at("/spec/terminationGracePeriodSeconds").asInt());

@@ -46,11 +46,13 @@ record Volumes(Shell shell, KubernetesApi api) {
                 .map(usage -> usage.replace(" auth", "Auth"))
                 .collect(Collectors.joining(","));
         shell.run(
-                "issue-certificate $1 $2 extendedKeyUsage=$3 ${4:+\"subjectAltName=DNS:$4\"}",
+                "ENCODING=$5 FORMAT=$6 issue-certificate $1 $2 extendedKeyUsage=$3 ${4:+\"subjectAltName=DNS:$4\"}",
                 spec.path("secretName").asString(),
                 spec.path("commonName").asString(),
                 usages,
-                String.join(",DNS:", strings(spec.path("dnsNames"))));
+                String.join(",DNS:", strings(spec.path("dnsNames"))),
+                spec.at("/privateKey/encoding").asString("PKCS1"),
+                spec.at("/additionalOutputFormats/0/type").asString(""));
     }
 
     /** Returns the directory of a pod's volume, with the group and the modes that the kubelet sets. */
