@@ -44,10 +44,14 @@ spec:
             - {name: QUORATE_MEMBER_ADDRESSES, value: "shop-{ordinal}.shop-members:7400"}
             - {name: QUORATE_MEMBER_DIRECTORY, value: /data/quorate}
             - {name: QUORATE_MEMBER_TLS_DIRECTORY, value: /tls}
-            # The supervisor may write to this map, so read only one key. Other variables could run code in the pod.
+            # The supervisor may write to this map, so read only named keys. Other variables could run code in the pod.
             - name: QUORATE_MEMBER_BOOTSTRAP
               valueFrom:
                 configMapKeyRef: {name: shop-bootstrap, key: QUORATE_MEMBER_BOOTSTRAP, optional: true}
+            # No pod starts if the map was deleted, because it could begin a second cluster.
+            - name: BOOTSTRAP_MAP_EXISTS
+              valueFrom:
+                configMapKeyRef: {name: shop-bootstrap, key: exists}
             # No pod is ready without a quorum. The supervisor and the disruption budget rely on that.
             - {name: QUORATE_REQUIREDFORHEALTH, value: "true"}
             # Optional: a loopback port for the command line, which kubectl port-forward reaches.
@@ -188,6 +192,8 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: shop-bootstrap
+data:
+  exists: "true"
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -49,10 +49,14 @@ spec:
             {{- range $key, $value := merge $env .Values.env }}
             - {name: {{ quote $key }}, value: {{ quote $value }}}
             {{- end }}
-            # The supervisor may write to this map, so read only one key. Other variables could run code in the pod.
+            # The supervisor may write to this map, so read only named keys. Other variables could run code in the pod.
             - name: QUORATE_MEMBER_BOOTSTRAP
               valueFrom:
                 configMapKeyRef: {name: {{ $name }}-bootstrap, key: QUORATE_MEMBER_BOOTSTRAP, optional: true}
+            # No pod starts if the map was deleted, because it could begin a second cluster.
+            - name: BOOTSTRAP_MAP_EXISTS
+              valueFrom:
+                configMapKeyRef: {name: {{ $name }}-bootstrap, key: exists}
           ports:
             - {name: monitor, containerPort: 2182}
             - {name: clients, containerPort: 2281}

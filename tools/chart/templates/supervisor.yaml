@@ -4,6 +4,8 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}-bootstrap
+data:
+  exists: "true"
 ---
 # Lets corrections and drains proceed while no pod is ready. The members do not need it to serve.
 apiVersion: apps/v1

@@ -67,7 +67,7 @@ final class ManifestTest {
     /** The supervisor may patch a ConfigMap. A variable or a file of its choice could run code in a member. */
     @Test
     void podsReadOnlyTheBootstrapFlagFromAConfigMap() throws IOException {
-        String flag = "- name: QUORATE_MEMBER_BOOTSTRAP\\s+valueFrom:\\s+configMapKeyRef:";
+        String flag = "- name: (QUORATE_MEMBER_BOOTSTRAP|BOOTSTRAP_MAP_EXISTS)\\s+valueFrom:\\s+configMapKeyRef:";
 
         assertThat(publishedFiles())
                 .allSatisfy(file -> assertThat(
@@ -75,6 +75,14 @@ final class ManifestTest {
                         .as("%s", file)
                         .filteredOn(line -> line.matches(".*(envFrom|configMap|\\$\\(QUORATE_MEMBER_BOOTSTRAP).*"))
                         .isEmpty());
+    }
+
+    /** A missing optional key permits the start of a new cluster, so a required key must prove that its map exists. */
+    @Test
+    void noPodStartsWithoutTheBootstrapMap() throws IOException {
+        for (Path file : List.of(Manifest.FILE, TEMPLATES.resolve("members.yaml"))) {
+            assertThat(Files.readString(file)).contains("-bootstrap, key: exists}");
+        }
     }
 
     private static List<Path> publishedFiles() throws IOException {
