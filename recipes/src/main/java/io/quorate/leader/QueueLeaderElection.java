@@ -306,7 +306,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         }
     }
 
-    /** Signals the task to stop, even if it was signalled before. */
+    /** Signals the task to stop, even if an earlier event has signalled it before. */
     private void stop(Run run) {
         run.term.stop();
         if (run.state == TaskState.RUNNING) {

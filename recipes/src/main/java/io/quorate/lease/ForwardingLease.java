@@ -49,6 +49,14 @@ public abstract class ForwardingLease implements Lease {
         return whenVacated(delegate);
     }
 
+    /**
+     * Returns whether an interrupt of the holder's thread has caused the loss of this lease. {@link Acquirable#call}
+     * then leaves its thread interrupted. The default is false.
+     */
+    protected boolean wasLostByInterrupt() {
+        return false;
+    }
+
     /** Returns the held thing in words. */
     protected final String description() {
         return description;

@@ -17,6 +17,7 @@ import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.kit.Blocking;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,6 +44,8 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
      */
     private final CompletableFuture<LockLease> reader = new CompletableFuture<>();
 
+    private volatile boolean wasLostByInterrupt;
+
     QueueWriteLease(RecipeContext context, String what, TicketLease ticket) {
         super(what + " for writing", ticket);
         this.context = context;
@@ -56,11 +59,20 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
             return context.await("downgrading " + what, () -> downgrade(Runnable::run));
         } catch (InterruptedException e) {
             // An interrupt before the downgrade begins means that the caller gives up the lock.
-            if (!downgraded.get()) {
+            boolean hasBegun = downgraded.get();
+            if (!hasBegun) {
                 giveUp();
             }
+            // Otherwise the loss came first, and has caused the interrupt.
+            wasLostByInterrupt = (!hasBegun || reader.isCancelled())
+                    && ticket.lossCause().equals(Optional.of(LossCause.DOWNGRADE_FAILED));
             throw e;
         }
+    }
+
+    @Override
+    protected boolean wasLostByInterrupt() {
+        return wasLostByInterrupt;
     }
 
     @Override

@@ -30,14 +30,19 @@ import org.springframework.util.function.SingletonSupplier;
 public final class LeasedCalls {
 
     private final ListableBeanFactory beans;
+
+    /** Keeps the client, which Spring no longer hands out while the client closes and waits for its tasks. */
+    private final Supplier<Quorate> client;
+
     private final ThreadLeases current;
     private final @Nullable Transactions transactions;
 
     public LeasedCalls(ListableBeanFactory beans, ThreadLeases current) {
         this.beans = beans;
+        this.client = SingletonSupplier.of(() -> beans.getBean(Quorate.class));
         this.current = current;
         transactions = isPresent("org.springframework.transaction.TransactionManager")
-                ? new Transactions(beans, current::all)
+                ? new Transactions(beans, client, current::all)
                 : null;
     }
 
@@ -65,6 +70,10 @@ public final class LeasedCalls {
         }
     }
 
+    Quorate client() {
+        return client.get();
+    }
+
     public ThreadLeases current() {
         return current;
     }
@@ -82,7 +91,6 @@ public final class LeasedCalls {
         if (ResultKind.of(method) == ResultKind.BLOCKING) {
             return new LeaderOnlyMethod(method, work, this);
         }
-        Supplier<Quorate> client = SingletonSupplier.of(() -> beans.getBean(Quorate.class));
         return AsyncMethod.of(method, new AsyncLeaderOnly(work, client), current, beans);
     }
 

@@ -33,7 +33,6 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Intercepts one {@link Locked} method. A blocking call acquires the lock on the caller's thread, unless that thread
@@ -55,7 +54,7 @@ final class LockedMethod implements MethodInterceptor {
     LockedMethod(Locked annotation, Method method, Class<?> type, Attributes attributes, LeasedCalls calls) {
         this.method = method;
         this.calls = calls;
-        this.client = SingletonSupplier.of(() -> attributes.beans().getBean(Quorate.class));
+        this.client = calls::client;
         this.lockName = new LockName(attributes.template(annotation.value()), method, attributes.beans());
         if (annotation.waitTime().isEmpty()) {
             this.waitTime =
