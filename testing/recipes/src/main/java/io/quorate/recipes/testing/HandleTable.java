@@ -389,7 +389,7 @@ final class HandleTable {
         return setup.present(() -> owner.shard(0));
     }
 
-    private static ServiceRegistration.Builder registration() {
+    static ServiceRegistration.Builder registration() {
         return ServiceRegistration.builder(NAME, ENDPOINT).drainTime(Duration.ZERO);
     }
 
