@@ -116,11 +116,11 @@ public abstract class InterruptContract extends RecipeContract {
     void batchStopsWhateverItCalls(End end) throws IOException {
         startBatches(end);
         expect("does not begin", Batch::isReady);
-        assertThat(failures).isEmpty();
+        assertThat(failures).as("the cells that have not begun").isEmpty();
         Session session = session(client);
         fixture().hang(session);
         backendHangs.countDown();
-        eventually(() -> batches.stream().allMatch(batch -> batch.isInCall), "each batch is in its call");
+        expect("does not make its call", batch -> batch.isInCall);
 
         switch (end) {
             case EXPIRY -> fixture().expire(session);
@@ -222,8 +222,12 @@ public abstract class InterruptContract extends RecipeContract {
         recipe.start();
     }
 
-    /** Waits until all batches meet a condition, and records those that do not. So one run reports all failures. */
-    private void expect(String failure, Predicate<Batch> condition) {
+    /**
+     * Waits until all running batches meet a condition, and records those that do not. So one run reports all failures.
+     * On an overloaded machine, a leader may have been stopped early, because its lease was about to expire.
+     */
+    private void expect(String failure, Predicate<Batch> whileRunning) {
+        Predicate<Batch> condition = whileRunning.or(batch -> batch.hasEnded);
         try {
             eventually(() -> batches.stream().allMatch(condition), failure);
         } catch (AssertionError e) {
