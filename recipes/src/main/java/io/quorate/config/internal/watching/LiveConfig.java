@@ -165,7 +165,11 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
     public Subscription onRejection(Consumer<? super Rejection> listener) {
         requireNonNull(listener, "listener");
         ensureOpen();
-        return rejections.add(listener);
+        return rejections.add(rejection -> {
+            if (!isClosed()) {
+                listener.accept(rejection);
+            }
+        });
     }
 
     @Override
@@ -325,6 +329,9 @@ public final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> impl
 
         @Override
         public void accept(ConfigSnapshot<T> snapshot) {
+            if (isClosed()) {
+                return;
+            }
             unapplied.addAll(snapshot.changedKeys());
             ConfigSnapshot<T> after = ConfigSelector.copyOf(snapshot, snapshot.origin(), unapplied);
             try {

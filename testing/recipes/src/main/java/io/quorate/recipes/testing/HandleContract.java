@@ -46,12 +46,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -269,6 +273,51 @@ public abstract class HandleContract extends RecipeContract {
                 isClosed = true;
             }
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("watchers")
+    final void everyListenerOfAWatcherIsInItsRow(Handle<?> row) {
+        assertThat(row.methods())
+                .filteredOn(method -> method.getReturnType() == Subscription.class)
+                .as("methods of %s that register a listener: add each to its row in HandleTable", row)
+                .hasSameSizeAs(row.listenings);
+    }
+
+    static Stream<Arguments> listenersOfWatchers() {
+        return watchers()
+                .flatMap(row -> IntStream.range(0, row.listenings.size()).mapToObj(i -> Arguments.of(row, i)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("listenersOfWatchers")
+    final <T extends Watcher<?>> void closedWatcherDropsItsQueuedCallback(Handle<T> row, int index)
+            throws InterruptedException {
+        Listening<T> listening = row.listenings.get(index);
+        Setup setup = setup(open("client"));
+        T watcher = ready(row, setup);
+        AtomicBoolean isArmed = new AtomicBoolean();
+        AtomicBoolean isClosed = new AtomicBoolean();
+        List<Boolean> closedAtCall = new CopyOnWriteArrayList<>();
+        // The watcher closes while its first listener is busy, and the call of the second is queued.
+        var unusedFirst = listening.register().apply(watcher, () -> {
+            if (isArmed.get()) {
+                watcher.close();
+                isClosed.set(true);
+            }
+        });
+        var unusedSecond = listening.register().apply(watcher, () -> closedAtCall.add(isClosed.get()));
+        if (listening.reportsStateFirst()) {
+            eventually(() -> !closedAtCall.isEmpty(), "onChange reports the current state first");
+        }
+        CompletableFuture<?> waiting = watcher.awaitAsync(state -> false);
+
+        isArmed.set(true);
+        listening.trigger().on(watcher, setup);
+
+        // The close fails this future after the callbacks that were queued.
+        assertThatThrownBy(() -> await(waiting)).hasMessageContaining("is closed");
+        assertThat(closedAtCall).as(row.toString()).doesNotContain(true);
     }
 
     @ParameterizedTest
