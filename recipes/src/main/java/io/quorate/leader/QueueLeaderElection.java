@@ -293,7 +293,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         Run run = current;
         if (run != null && run.term.token() == token && !run.hasLeaseEnded) {
             run.hasLeaseEnded = true;
-            stop(run);
+            limitStopping(run);
             endTerm(run.term, cause);
             finishIfOver(run);
         }
@@ -309,6 +309,10 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     /** Signals the task to stop, even if an earlier event has signalled it before. */
     private void stop(Run run) {
         run.term.stop();
+        limitStopping(run);
+    }
+
+    private void limitStopping(Run run) {
         if (run.state == TaskState.RUNNING) {
             run.state = TaskState.STOPPING;
             termTimer.set(closeTimeout, () -> markOverdue(run));
@@ -331,13 +335,18 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
                 this,
                 Durations.format(closeTimeout),
                 run.term.token());
-        ForwardingLease.whenVacated(run.term).thenRunAsync(() -> abandon(run), serialExecutor());
+        // If the lease is still held, its loss will interrupt the task.
+        boolean interruptsAgain = run.hasLeaseEnded;
+        ForwardingLease.whenVacated(run.term).thenRunAsync(() -> abandon(run, interruptsAgain), serialExecutor());
     }
 
     // ---- ending a term
 
-    private void abandon(Run run) {
+    private void abandon(Run run, boolean interruptsAgain) {
         if (run.state == TaskState.OVERDUE) {
+            if (interruptsAgain) {
+                run.term.stop();
+            }
             run.state = TaskState.ABANDONED;
             release(run);
         }
@@ -348,6 +357,10 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
             log.error("The task of {} failed in term {}", this, run.term.token(), failure);
         }
         hanging.remove(run);
+        if (run.state == TaskState.RUNNING) {
+            // The task may have started other work under its term.
+            run.term.stop();
+        }
         boolean wasAbandoned = run.state == TaskState.ABANDONED;
         run.state = TaskState.DONE;
         if (!wasAbandoned) {
@@ -358,7 +371,6 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
 
     private void release(Run run) {
         termTimer.cancel();
-        run.term.stop();
         if (run.isStoppedByDeadline) {
             // Not earlier: the task may use its lease during the stop grace.
             run.term.expire();

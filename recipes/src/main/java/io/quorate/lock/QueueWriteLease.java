@@ -44,6 +44,8 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
      */
     private final CompletableFuture<LockLease> reader = new CompletableFuture<>();
 
+    // The two causes of a failed downgrade that matter to the caller of run.
+    private volatile boolean hasBackendFailed;
     private volatile boolean wasLostByInterrupt;
 
     QueueWriteLease(RecipeContext context, String what, TicketLease ticket) {
@@ -59,13 +61,12 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
             return context.await("downgrading " + what, () -> downgrade(Runnable::run));
         } catch (InterruptedException e) {
             // An interrupt before the downgrade begins means that the caller gives up the lock.
-            boolean hasBegun = downgraded.get();
-            if (!hasBegun) {
+            if (!downgraded.get()) {
                 giveUp();
             }
-            // Otherwise the loss came first, and has caused the interrupt.
-            wasLostByInterrupt = (!hasBegun || reader.isCancelled())
-                    && ticket.lossCause().equals(Optional.of(LossCause.DOWNGRADE_FAILED));
+            // After any other loss, the interrupt may be the one that reports this loss.
+            wasLostByInterrupt =
+                    !hasBackendFailed && ticket.lossCause().equals(Optional.of(LossCause.DOWNGRADE_FAILED));
             throw e;
         }
     }
@@ -116,6 +117,7 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
         if (failure == null) {
             reader.complete(ticket);
         } else {
+            hasBackendFailed = true;
             giveUp();
             reader.completeExceptionally(Failures.of(failure));
         }

@@ -35,10 +35,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a task which has to stop gets its interrupt, whatever it calls inside.
@@ -55,7 +57,6 @@ public abstract class InterruptContract extends RecipeContract {
     /** So long that no lease ends by accident while a busy machine starts the batches. */
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(12);
 
-    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(100);
     private static final long PAUSE_MILLIS = 200;
 
     /** The API through which a blocking task runs. */
@@ -90,7 +91,9 @@ public abstract class InterruptContract extends RecipeContract {
     private final Set<String> failures = new ConcurrentSkipListSet<>();
     private final CountDownLatch backendHangs = new CountDownLatch(1);
     private final CountDownLatch testEnded = new CountDownLatch(1);
+    private final AtomicInteger laterTerms = new AtomicInteger();
     private Quorate client;
+    private Duration closeTimeout = Duration.ofMillis(100);
 
     /** Returns whether to try each blocking call. Otherwise the table has only the usual ways to use a lock. */
     protected boolean hasAllCalls() {
@@ -140,6 +143,7 @@ public abstract class InterruptContract extends RecipeContract {
     @ParameterizedTest
     @EnumSource(names = "LOCK", mode = EnumSource.Mode.EXCLUDE)
     void expiryInterruptsATaskOnce(Way way) {
+        closeTimeout = HandleTable.LONG;
         List<Counter> counters = startCounters(way, 30);
 
         fixture().expire(session(client));
@@ -159,6 +163,39 @@ public abstract class InterruptContract extends RecipeContract {
 
         counter.finishAfterLoss();
         assertThat(counter.total()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void taskThatOutlastsItsLossIsInterruptedAgain(boolean byClose) {
+        closeTimeout = byClose ? HandleTable.LONG : Duration.ofSeconds(1);
+        Counter counter = startCounters(Way.ELECTION, 1).get(0);
+        fixture().expire(session(client));
+        eventually(() -> counter.interrupts.get() > 0, "the loss interrupts the task");
+
+        if (byClose) {
+            client.closeAsync();
+        }
+
+        eventually(() -> counter.interrupts.get() == 2, "the close or the close timeout interrupts the task");
+    }
+
+    @Test
+    void stepDownInterruptsFurtherWorkOfTheTermOnce() {
+        closeTimeout = HandleTable.LONG;
+        Counter task = startCounters(Way.ELECTION, 1).get(0);
+        Leadership term = requireNonNull(task.term);
+        Counter helper = new Counter();
+        term.runOnThread(helper::count);
+        eventually(() -> helper.term != null, "the further work has begun");
+        term.stepDown();
+        eventually(() -> helper.interrupts.get() == 1, "the further work is asked to stop");
+
+        task.mayFinish.countDown();
+        eventually(() -> laterTerms.get() > 0, "the next term has begun");
+
+        helper.mayFinish.countDown();
+        assertThat(helper.total()).isEqualTo(1);
     }
 
     private void startBatches(End end) throws IOException {
@@ -196,6 +233,7 @@ public abstract class InterruptContract extends RecipeContract {
         AtomicBoolean hasRun = new AtomicBoolean();
         LeaseTask<Leadership> task = term -> {
             if (hasRun.getAndSet(true)) {
+                laterTerms.incrementAndGet();
                 testEnded.await();
             } else {
                 first.run(term);
@@ -205,17 +243,17 @@ public abstract class InterruptContract extends RecipeContract {
             case ELECTION ->
                 LeaderElection.builder(name)
                         .task(task)
-                        .closeTimeout(CLOSE_TIMEOUT)
+                        .closeTimeout(closeTimeout)
                         .build(client);
             case JOB ->
                 ScheduledJob.builder(name, Schedule.every(Duration.ofSeconds(1)))
                         .task(task)
-                        .closeTimeout(CLOSE_TIMEOUT)
+                        .closeTimeout(closeTimeout)
                         .build(client);
             case SHARD ->
                 ShardOwner.builder(name, 1)
                         .task(task)
-                        .closeTimeout(CLOSE_TIMEOUT)
+                        .closeTimeout(closeTimeout)
                         .build(client);
             case LOCK -> throw new AssertionError(way);
         };
