@@ -4,9 +4,13 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.TimeoutExceededException;
 import io.quorate.leader.Leadership;
+import io.quorate.lease.AsyncRun;
 import io.quorate.lease.Lease;
+import io.quorate.lease.LockLease;
+import io.quorate.lease.StoppableFuture;
 import io.quorate.lock.DistributedLock;
 import io.quorate.spring.LeaderOnly;
 import io.quorate.spring.Locked;
@@ -65,6 +69,18 @@ final class AsyncLeasesTest {
         @LeaderOnly("leader")
         CompletableFuture<Void> lead(@Nullable Leadership term, Function<Leadership, CompletableFuture<Void>> work) {
             return work.apply(requireNonNull(term));
+        }
+
+        @LeaderOnly("second")
+        @Locked(value = "a", waitTime = "5s", fallback = "instead")
+        CompletableFuture<Void> leadAndLock(List<String> begun) {
+            begun.add("method");
+            return completedFuture(null);
+        }
+
+        CompletableFuture<Void> instead(List<String> begun) {
+            begun.add("fallback");
+            return completedFuture(null);
         }
     }
 
@@ -267,6 +283,67 @@ final class AsyncLeasesTest {
         pass(1);
         assertThat(call).isCompleted();
         assertThat(terms.get(0).isHeld()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void stackedMethodDoesNotBeginAfterItsTerm(boolean isGranted) throws InterruptedException {
+        LockLease ahead = lock.tryAcquire().orElseThrow();
+        List<String> begun = new ArrayList<>();
+        CompletableFuture<Void> call = orders.leadAndLock(begun);
+        evictLeader("second");
+
+        if (isGranted) {
+            ahead.close();
+        }
+        pass(5);
+
+        assertThat(begun).isEmpty();
+        assertFailed(call, "OwnershipLostException");
+        assertThat(isLocked()).isEqualTo(!isGranted);
+    }
+
+    @Test
+    void stackedMethodMayBeginWhileItsTermWaitsForIt() throws InterruptedException {
+        LockLease ahead = lock.tryAcquire().orElseThrow();
+        List<String> begun = new ArrayList<>();
+        CompletableFuture<Void> call = orders.leadAndLock(begun);
+        orders.leadMono(Mono.fromRunnable(() -> current.leadership().stepDown()))
+                .toFuture();
+        pass(1);
+
+        ahead.close();
+        pass(1);
+
+        assertThat(begun).containsExactly("method");
+        assertThat(call).isCompleted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void lostTermRefusesOnlyTheCallThatItAskedToStop(boolean isReturned) throws InterruptedException {
+        LockLease ahead = lock.tryAcquire().orElseThrow();
+        AtomicInteger runs = new AtomicInteger();
+        orders.lead(null, term -> {
+            CompletableFuture<String> inner =
+                    orders.waiting("a", () -> completedFuture("run " + runs.incrementAndGet()));
+            CompletableFuture<Void> own = work.thenRun(() -> {});
+            return isReturned ? StoppableFuture.of(own, AsyncRun.stopperOf(inner)) : own;
+        });
+        evictLeader("leader");
+
+        ahead.close();
+        pass(1);
+
+        assertThat(runs).hasValue(isReturned ? 0 : 1);
+        work.complete("done");
+    }
+
+    private void evictLeader(String name) throws InterruptedException {
+        pass(1);
+        Quorate quorate = application.quorate();
+        quorate.admin().evict(quorate.leaderLatch(name).view().holders().get(0));
+        pass(1);
     }
 
     @Test

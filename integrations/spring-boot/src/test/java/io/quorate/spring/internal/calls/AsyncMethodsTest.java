@@ -37,6 +37,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -299,6 +300,37 @@ public final class AsyncMethodsTest {
         assertThat(term.join().isHeld()).isTrue();
         work.cancel(true);
         assertFails(call, OwnershipLostException.class);
+    }
+
+    /** A busy callback of the application delays the request to stop, so the call must look at the lease itself. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void stackedMethodDoesNotBeginBeforeALateStop(boolean isMono) throws InterruptedException {
+        CompletableFuture<Void> callbackEnd = new CompletableFuture<>();
+        CompletableFuture<Leadership> term = new CompletableFuture<>();
+        orders.leadWithFuture(() -> {
+                    term.complete(current.leadership());
+                    term.join().onStop(callbackEnd::join);
+                    return CompletableFuture.completedFuture(null);
+                })
+                .join();
+        LockLease ahead = lock.tryAcquire().orElseThrow();
+        AtomicBoolean hasBegun = new AtomicBoolean();
+        Mono<Void> work = Mono.fromRunnable(() -> hasBegun.set(true));
+        CompletableFuture<Void> call = isMono ? orders.lead(() -> work).toFuture() : orders.leadAndLock(work::toFuture);
+        try {
+            eventually(() -> lock.view().waiters().size() == 1);
+            quorate.admin().evict(quorate.leaderLatch("leader").view().holders().get(0));
+            eventually(() -> !term.join().isHeld());
+
+            ahead.close();
+
+            assertFails(call, OwnershipLostException.class);
+            lock.acquire(LIMIT).close();
+            assertThat(hasBegun).isFalse();
+        } finally {
+            callbackEnd.complete(null);
+        }
     }
 
     @Test
