@@ -45,6 +45,7 @@ public final class TransactionFence {
 
     private final Protection fence;
     private final DataSource dataSource;
+    private volatile Runnable afterRefusedCommit = () -> {};
 
     /**
      * Creates a fence for the transactions on a data source. Declare your own fence as a bean if you want to use
@@ -66,6 +67,14 @@ public final class TransactionFence {
     @ForAuthors
     public static TransactionFence checkedByClient(DataSource dataSource) {
         return new TransactionFence(dataSource, (connection, lease) -> lease.ensureHeld());
+    }
+
+    /**
+     * Sets the starter's action for a commit that this fence has refused. It runs on that thread, after the rollback.
+     */
+    @ForAuthors
+    public void afterRefusedCommit(Runnable action) {
+        afterRefusedCommit = requireNonNull(action, "action");
     }
 
     /**
@@ -123,6 +132,7 @@ public final class TransactionFence {
     private final class FinalCheck implements TransactionSynchronization {
         private final Lease lease;
         private @Nullable RuntimeException failure;
+        private boolean isCommitting;
 
         FinalCheck(Lease lease) {
             this.lease = lease;
@@ -139,11 +149,19 @@ public final class TransactionFence {
 
         @Override
         public void beforeCommit(boolean readOnly) {
+            isCommitting = true;
             if (failure != null) {
                 // The caller has caught it. The driver would roll back and report a successful commit.
                 throw failure;
             }
             run();
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            if (isCommitting && failure != null) {
+                afterRefusedCommit.run();
+            }
         }
     }
 
