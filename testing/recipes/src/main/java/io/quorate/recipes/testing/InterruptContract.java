@@ -93,7 +93,7 @@ public abstract class InterruptContract extends RecipeContract {
     private final CountDownLatch testEnded = new CountDownLatch(1);
     private final AtomicInteger laterTerms = new AtomicInteger();
     private Quorate client;
-    private Duration closeTimeout = Duration.ofMillis(100);
+    private Duration closeTimeout = HandleTable.LONG;
 
     /** Returns whether to try each blocking call. Otherwise the table has only the usual ways to use a lock. */
     protected boolean hasAllCalls() {
@@ -117,6 +117,8 @@ public abstract class InterruptContract extends RecipeContract {
     @ParameterizedTest
     @EnumSource
     void batchStopsWhateverItCalls(End end) throws IOException {
+        // A closing client lets a job continue for this time.
+        closeTimeout = Duration.ofMillis(100);
         startBatches(end);
         expect("does not begin", Batch::isReady);
         assertThat(failures).as("the cells that have not begun").isEmpty();
@@ -139,11 +141,13 @@ public abstract class InterruptContract extends RecipeContract {
         assertThat(failures).as("the failed cells among %d", batches.size()).isEmpty();
     }
 
-    /** The second of two quick interrupts hits the cleanup only at times, so many tasks run at once. */
+    /**
+     * The second of two quick interrupts hits the cleanup only at times, so many tasks run at once. A shard has an
+     * election inside, but its owner also hands the shard over if the task outlasts the loss by a second.
+     */
     @ParameterizedTest
-    @EnumSource(names = "LOCK", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(names = {"ELECTION", "JOB"})
     void expiryInterruptsATaskOnce(Way way) {
-        closeTimeout = HandleTable.LONG;
         List<Counter> counters = startCounters(way, 30);
 
         fixture().expire(session(client));
@@ -153,7 +157,7 @@ public abstract class InterruptContract extends RecipeContract {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "LOCK", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(names = {"ELECTION", "JOB"})
     void lossAfterAStepDownInterruptsAgain(Way way) {
         Counter counter = startCounters(way, 1).get(0);
         requireNonNull(counter.term).stepDown();
@@ -182,7 +186,6 @@ public abstract class InterruptContract extends RecipeContract {
 
     @Test
     void stepDownInterruptsFurtherWorkOfTheTermOnce() {
-        closeTimeout = HandleTable.LONG;
         Counter task = startCounters(Way.ELECTION, 1).get(0);
         Leadership term = requireNonNull(task.term);
         Counter helper = new Counter();

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.transaction.TransactionExecution;
@@ -16,14 +17,23 @@ import org.springframework.transaction.TransactionExecution;
  */
 final class OpenTransactions {
 
-    private record Open(Object manager, TransactionExecution transaction, List<Runnable> afterwards) {}
+    private record Open(
+            Object manager, TransactionExecution transaction, Runnable repeatInterrupt, List<Runnable> afterwards) {}
 
     /** The innermost transaction comes first. Only its own thread uses a stack. */
     private final Map<Thread, Deque<Open>> stacks = new ConcurrentHashMap<>();
 
-    void begun(Object manager, TransactionExecution transaction) {
+    /** Adds a transaction. The action repeats an interrupt that the refusal of its commit may have used up. */
+    void begun(Object manager, TransactionExecution transaction, Runnable repeatInterrupt) {
         stacks.computeIfAbsent(Thread.currentThread(), thread -> new ArrayDeque<>())
-                .push(new Open(manager, transaction, new ArrayList<>()));
+                .push(new Open(manager, transaction, repeatInterrupt, new ArrayList<>()));
+    }
+
+    /** Returns the action that {@link #begun} received for the innermost transaction of this thread. */
+    Optional<Runnable> repeatInterrupt() {
+        return Optional.ofNullable(stacks.get(Thread.currentThread()))
+                .map(Deque::peek)
+                .map(Open::repeatInterrupt);
     }
 
     void ended(TransactionExecution transaction) {

@@ -29,6 +29,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -141,6 +142,35 @@ final class InterruptedTransactionsTest {
         });
         assertThat(connection).succeedsWithin(LIMIT);
 
+        endSessionAndAwaitOutcome();
+
+        assertThat(outcome.join().failure()).isInstanceOf(OwnershipLostException.class);
+        assertThat(outcome.join().isInterrupted()).as("the task is interrupted").isTrue();
+        assertThat(SERVER.query("select count(*) from orders")).isEqualTo("0");
+        await("the connection is open, and has no transaction")
+                .atMost(LIMIT)
+                .until(() -> SERVER.query("select state from pg_stat_activity where pid = " + connection.join())
+                        .equals("idle"));
+    }
+
+    @Test
+    void refusedCleanupDoesNotRepeatAnInterruptThatTheTaskHasReceived() throws InterruptedException {
+        CountDownLatch hasBegun = new CountDownLatch(1);
+        start(Task.LEADER_ONLY, false, lease -> {
+            hasBegun.countDown();
+            assertThat(catchThrowable(new CountDownLatch(1)::await)).isInstanceOf(InterruptedException.class);
+            Throwable failure = catchThrowable(() -> methods.transactional(() -> {}));
+            outcome.complete(new Outcome(failure, Thread.interrupted()));
+        });
+        hasBegun.await();
+
+        endSessionAndAwaitOutcome();
+
+        assertThat(outcome.join().failure()).isInstanceOf(OwnershipLostException.class);
+        assertThat(outcome.join().isInterrupted()).as("the task is interrupted").isFalse();
+    }
+
+    private void endSessionAndAwaitOutcome() {
         SessionId ended = requireNonNull(quorate.context().openSession()).id();
         quorate.admin().endSessionAsync(ended);
 
@@ -149,13 +179,6 @@ final class InterruptedTransactionsTest {
             Session session = quorate.context().openSession();
             return session != null && !session.id().equals(ended) && current.leads("batch");
         });
-        assertThat(outcome.join().failure()).isInstanceOf(OwnershipLostException.class);
-        assertThat(outcome.join().isInterrupted()).as("the task is interrupted").isTrue();
-        assertThat(SERVER.query("select count(*) from orders")).isEqualTo("0");
-        await("the connection is open, and has no transaction")
-                .atMost(LIMIT)
-                .until(() -> SERVER.query("select state from pg_stat_activity where pid = " + connection.join())
-                        .equals("idle"));
     }
 
     private void start(Task task, boolean isVirtual, Consumer<Lease> body) throws InterruptedException {
