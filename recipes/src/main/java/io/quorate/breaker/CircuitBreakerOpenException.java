@@ -15,6 +15,7 @@ public final class CircuitBreakerOpenException extends QuorateException {
 
     private static final long serialVersionUID = 1L;
 
+    private final String breakerName;
     private final CircuitBreaker.State state;
     private final Duration retryAfter;
 
@@ -32,8 +33,17 @@ public final class CircuitBreakerOpenException extends QuorateException {
                         + "; the call was not made, try again in "
                         + Durations.format(retryAfter),
                 null);
+        this.breakerName = name;
         this.state = state;
         this.retryAfter = retryAfter;
+    }
+
+    /**
+     * Returns the name of the breaker that rejected the call. If your call goes through several breakers, the name says
+     * which one is open.
+     */
+    public String breakerName() {
+        return breakerName;
     }
 
     /** Returns the state of the breaker when it rejected the call. */

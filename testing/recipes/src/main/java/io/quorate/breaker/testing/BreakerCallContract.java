@@ -32,6 +32,7 @@ public abstract class BreakerCallContract extends OneBreakerWorld {
 
         assertThatThrownBy(() -> breaker.call(made::incrementAndGet))
                 .isInstanceOfSatisfying(CircuitBreakerOpenException.class, rejection -> {
+                    assertThat(rejection.breakerName()).isEqualTo(NAME);
                     assertThat(rejection.state()).isEqualTo(CircuitBreaker.State.OPEN);
                     assertThat(rejection.retryAfter())
                             .isPositive()
