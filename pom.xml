@@ -105,6 +105,7 @@
 
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
+    <agroal.version>2.8</agroal.version>
     <awaitility.version>4.4.1</awaitility.version>
     <commons-cli.version>1.9.0</commons-cli.version>
     <curator.version>5.9.0</curator.version>
@@ -112,6 +113,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <druid.version>1.2.28</druid.version>
     <hikari.version>7.1.0</hikari.version>
+    <tomcat-jdbc.version>10.1.55</tomcat-jdbc.version>
     <jackson2.version>2.23.1</jackson2.version>
     <jackson3.version>3.3.1</jackson3.version>
     <jacoco.version>0.8.14</jacoco.version>

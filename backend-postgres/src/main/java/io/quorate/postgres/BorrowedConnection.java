@@ -14,7 +14,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
@@ -73,10 +72,9 @@ final class BorrowedConnection implements AutoCloseable {
         this.watchdog = new Watchdog(driver.getQueryExecutor(), timer);
     }
 
-    /** Returns a connection on which the server has just answered. The data source may block without a limit. */
-    static BorrowedConnection from(DataSource dataSource, Duration timeout, ScheduledExecutorService timer)
+    /** Takes over a connection of a data source, and lets the server answer on it. After a failure, it is closed. */
+    static BorrowedConnection from(Connection connection, Duration timeout, ScheduledExecutorService timer)
             throws SQLException {
-        Connection connection = dataSource.getConnection();
         BorrowedConnection borrowed = null;
         try {
             borrowed = new BorrowedConnection(connection, timer);
@@ -243,7 +241,12 @@ final class BorrowedConnection implements AutoCloseable {
                 if (!connection.isClosed()) {
                     watchdog.closeSocket();
                 }
-                connection.abort(Runnable::run);
+                if (connection.isClosed()) {
+                    // After abort(), Agroal would count the connection as lent forever. It drops one that fails.
+                    connection.clearWarnings();
+                } else {
+                    connection.abort(Runnable::run);
+                }
             } catch (SQLException | RuntimeException e) {
                 log.debug("An aborted connection could not be returned: {}", SqlFailures.describe(e));
             }

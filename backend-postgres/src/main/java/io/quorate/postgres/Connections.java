@@ -1,6 +1,7 @@
 package io.quorate.postgres;
 
 import io.quorate.spi.kit.BackendText;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -34,6 +36,13 @@ final class Connections {
 
     private static final int CHECK_MILLIS = 50;
     private static final int MAX_BORROWERS = 256;
+
+    /**
+     * The number of dead connections that are replaced without a pause, which is the largest default size of the usual
+     * pools. It counts for a whole outage, so a server that closes each new connection causes no lasting storm.
+     */
+    static final int MAX_DEAD_IN_A_ROW = 100;
+
     private static final Duration LONGEST_BORROW = Duration.ofMinutes(1);
     private static final Duration HAND_OVER = Duration.ofSeconds(1);
 
@@ -75,6 +84,9 @@ final class Connections {
     private final Set<Thread> borrowers = new HashSet<>();
     /** Idle connections from {@link #keep}. Queries do not take them, so that they remain for a session. */
     private final Deque<BorrowedConnection> kept = new ArrayDeque<>();
+
+    /** The dead connections that the data source has lent since its last working one. */
+    private final AtomicLong deadInARow = new AtomicLong();
 
     private volatile boolean hasSpare;
     private volatile boolean hasSeenPooler;
@@ -196,8 +208,7 @@ final class Connections {
             return;
         }
         try {
-            BorrowedConnection connection = BorrowedConnection.from(
-                    database.dataSource(), database.options().connectionTimeout(), timer);
+            BorrowedConnection connection = borrowWorking();
             hasSeenPooler = !connection.isDirect();
             if (!locked(() -> pass(connection, request))) {
                 // An interrupt could keep the pool from taking the connection back.
@@ -210,6 +221,39 @@ final class Connections {
         } finally {
             interruption.cancel(false);
             locked(() -> borrowers.remove(self));
+        }
+    }
+
+    /**
+     * Returns a connection on which the server has just answered. The data source may block without a limit.
+     *
+     * <p>After a restart of the server, a pool that checks nothing lends each of its dead connections. A pause after
+     * each would outlast the session, so this method asks for the next one at once.
+     */
+    private BorrowedConnection borrowWorking() throws SQLException {
+        while (true) {
+            Connection lent = askDataSource();
+            try {
+                BorrowedConnection working =
+                        BorrowedConnection.from(lent, database.options().connectionTimeout(), timer);
+                deadInARow.set(0);
+                return working;
+            } catch (SQLException e) {
+                if (!mayBePool()
+                        || !SqlFailures.wasAlreadyClosed(e)
+                        || Thread.currentThread().isInterrupted()
+                        || deadInARow.incrementAndGet() > MAX_DEAD_IN_A_ROW) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Connection askDataSource() throws SQLException {
+        try {
+            return database.dataSource().getConnection();
+        } catch (RuntimeException e) {
+            throw SqlFailures.ofDataSource(e);
         }
     }
 

@@ -4,6 +4,7 @@ import io.quorate.AccessDeniedException;
 import io.quorate.BackendUnavailableException;
 import io.quorate.BackendUnavailableException.Reason;
 import io.quorate.QuorateException;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
@@ -34,10 +36,15 @@ final class SqlFailures {
     // The states that only this package raises.
     static final String OTHER_PRODUCT = "QR020";
     static final String NOT_REPLICATED = "QR021";
+    static final String DATA_SOURCE_THREW = "QR022";
     static final String NO_CONNECTION = "QR029";
 
-    static final String ALLOW_UNWRAP =
-            "let the pool unwrap the driver's connection (in Druid's wall filter, set wrapAllow to true)";
+    static final String WHY_DRIVER_IS_HIDDEN = "the usual causes are a filter of the pool (in Druid's wall filter, set"
+            + " wrapAllow to true), a wrapper around the pool (such as ShardingSphere's), or a second copy of the driver"
+            + " (such as one in your WAR beside that of the application server)";
+
+    private static final String USE_A_URI =
+            "or let Quorate open its own connections with a postgresql:// URI (in Spring, set quorate.uri)";
 
     private static final Pattern PASSWORD = Pattern.compile("(?i)(?<=password=)[^&\\s]+|(?<=://)[^/\\s]*(?=@)");
     private static final Pattern BUILT_IN = Pattern.compile("\\bpg_\\w+|gen_random_uuid");
@@ -74,14 +81,22 @@ final class SqlFailures {
             case DISK_FULL -> unavailable(Reason.STORAGE_FULL, "the disk of PostgreSQL is full: " + text);
             case "53200", "53300", LOCK_TIMEOUT -> unavailable(Reason.OVERLOADED, "PostgreSQL is overloaded: " + text);
             case SCHEMA_NOT_READY -> unavailable(Reason.UNREACHABLE, text);
-            case OTHER_PRODUCT ->
+            case OTHER_PRODUCT -> unavailable(Reason.UNREACHABLE, explainProduct(failure.getMessage()));
+            case DATA_SOURCE_THREW ->
                 unavailable(
                         Reason.UNREACHABLE,
-                        "the data source leads to " + failure.getMessage()
-                                + "; this backend needs PostgreSQL and its JDBC driver"
-                                + ("PostgreSQL".equals(failure.getMessage()) ? "; " + ALLOW_UNWRAP : ""));
+                        failure.getMessage()
+                                + "; Quorate asks for connections on its own threads, outside any transaction or"
+                                + " request. Give it the plain pool, " + USE_A_URI);
             default -> unavailable(Reason.UNREACHABLE, "PostgreSQL is unavailable: " + text);
         };
+    }
+
+    private static String explainProduct(@Nullable String product) {
+        return "PostgreSQL".equals(product)
+                ? "the data source hides PostgreSQL's JDBC driver; " + WHY_DRIVER_IS_HIDDEN + ". Remove the cause, "
+                        + USE_A_URI
+                : "the data source leads to " + product + "; this backend needs PostgreSQL and its JDBC driver";
     }
 
     /** Returns whether a right is missing that the schema's owner cannot grant. Only the message names the object. */
@@ -108,10 +123,34 @@ final class SqlFailures {
     /** Returns whether the server has refused a statement, and waits for the next one. */
     static boolean leavesConnectionOpen(SQLException failure) {
         // Class 08 is a connection failure. With 57P, the server ends the connection, as in a shutdown.
-        return !stateOf(failure).matches("(08|57P).*")
-                && causes(failure)
-                        .anyMatch(
-                                cause -> cause instanceof PSQLException known && known.getServerErrorMessage() != null);
+        return !stateOf(failure).matches("(08|57P).*") && isFromServer(failure);
+    }
+
+    /**
+     * Returns whether the server had ended a connection before its use. A silent server does not count, because each
+     * attempt costs a timeout. Neither does a pooler's error, which the next connection would get too.
+     */
+    static boolean wasAlreadyClosed(SQLException failure) {
+        String state = stateOf(failure);
+        // The server sends these states at a shutdown, after a crash, and at its idle_session_timeout.
+        return state.matches("57P0[125]")
+                || (state.startsWith("08")
+                        && !isFromServer(failure)
+                        && causes(failure).noneMatch(SocketTimeoutException.class::isInstance));
+    }
+
+    private static boolean isFromServer(SQLException failure) {
+        return causes(failure)
+                .anyMatch(cause -> cause instanceof PSQLException known && known.getServerErrorMessage() != null);
+    }
+
+    /** Wraps an unchecked failure of {@code getConnection}. It concerns PostgreSQL only if it wraps the driver's. */
+    static SQLException ofDataSource(RuntimeException failure) {
+        if (causes(failure).anyMatch(SQLException.class::isInstance)) {
+            return asSql(failure);
+        }
+        String text = "the data source has thrown " + failure.getClass().getSimpleName() + ": " + describe(failure);
+        return new SQLException(text, DATA_SOURCE_THREW);
     }
 
     /** Wraps an unchecked failure of a pool or a driver. */

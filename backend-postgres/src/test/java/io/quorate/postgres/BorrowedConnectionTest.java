@@ -29,7 +29,7 @@ final class BorrowedConnectionTest extends PoolTest {
     }
 
     private BorrowedConnection borrow() throws SQLException {
-        return BorrowedConnection.from(pool.source, CONNECTION_TIMEOUT, timer);
+        return BorrowedConnection.from(pool.source.getConnection(), CONNECTION_TIMEOUT, timer);
     }
 
     private String settings() throws SQLException {
@@ -75,7 +75,7 @@ final class BorrowedConnectionTest extends PoolTest {
 
         connection.close();
 
-        assertThat(pool.count("abort")).isEqualTo(1);
+        assertThat(pool.last().isClosed()).isTrue();
         assertThat(pool.lent).isEmpty();
     }
 

@@ -131,10 +131,10 @@ final class BorrowingTest extends PoolTest {
     @Test
     void failureWaitsForASecondOnlyIfThereIsASpare() throws Exception {
         pool.failures.put("getConnection", new IllegalStateException("no login"));
-        assertThatThrownBy(() -> take(SESSION)).hasMessage("no login");
+        assertThatThrownBy(() -> take(SESSION)).hasMessageEndingWith(": no login");
 
         connections.setHasSpare(true);
-        assertThatThrownBy(() -> take(BACKGROUND)).hasMessage("no login");
+        assertThatThrownBy(() -> take(BACKGROUND)).hasMessageEndingWith(": no login");
         Future<BorrowedConnection> session = request(SESSION);
         eventually(connections::isSpareWanted);
         advance(Duration.ofSeconds(1));

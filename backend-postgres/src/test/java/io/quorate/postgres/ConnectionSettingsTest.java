@@ -137,10 +137,19 @@ final class ConnectionSettingsTest extends ServerTest {
         pool.setProxyFilters(List.of(wall));
         Quorate direct = client("direct");
 
-        assertThatThrownBy(() -> session(pool, TIMEOUT)).hasMessageContaining("wrapAllow");
+        assertThatThrownBy(() -> session(pool, TIMEOUT))
+                .hasMessageContainingAll("wrapAllow", "a wrapper", "a second copy of the driver", "URI")
+                .hasMessageNotContaining("needs PostgreSQL");
         assertThatThrownBy(() -> PostgresFence.of(direct)
                         .protect(own(pool.getConnection()), direct.lock("a").acquire()))
                 .hasMessageContaining("wrapAllow");
+        LockLease lease = direct.lock("b").acquire();
+        Connection hidden = own(pool.getConnection());
+        assertThat(PostgresFence.of(direct).protectIfSameDatabase(hidden, lease))
+                .isFalse();
+        lease.close();
+        assertThatThrownBy(() -> PostgresFence.of(direct).protectIfSameDatabase(hidden, lease))
+                .isInstanceOf(OwnershipLostException.class);
 
         wall.getConfig().setWrapAllow(true);
         wall.getConfig().setMetadataAllow(false);
@@ -152,8 +161,8 @@ final class ConnectionSettingsTest extends ServerTest {
     void connectionThatThePoolHasReclaimedIsNotUsed() throws Exception {
         DruidDataSource pool = druid();
         pool.setRemoveAbandoned(true);
-        try (BorrowedConnection borrowed =
-                BorrowedConnection.from(pool, LIMIT, new ScheduledThreadPoolExecutor(1, task -> null))) {
+        try (BorrowedConnection borrowed = BorrowedConnection.from(
+                pool.getConnection(), LIMIT, new ScheduledThreadPoolExecutor(1, task -> null))) {
             for (DruidPooledConnection lent : pool.getActiveConnections()) {
                 lent.close();
             }

@@ -7,6 +7,7 @@ import io.quorate.Key;
 import io.quorate.SessionExpiredException;
 import io.quorate.SessionId;
 import io.quorate.spi.kit.Exchange;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -109,7 +110,8 @@ final class NotificationsTest extends PoolTest {
         assertThat(pool.count("select 1")).isZero();
         advance(Duration.ofMillis(1));
 
-        eventually(() -> pool.count("abort") == 1);
+        Connection dead = pool.opened.get(0);
+        eventually(() -> dead.isClosed() && !pool.lent.contains(dead));
         assertThat(pool.count("sessions_with_news")).isZero();
     }
 

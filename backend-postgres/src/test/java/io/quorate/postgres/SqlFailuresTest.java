@@ -2,6 +2,7 @@ package io.quorate.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.BackendUnavailableException;
 import java.net.UnknownHostException;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
@@ -39,6 +40,18 @@ final class SqlFailuresTest {
                 .hasNoCause();
         assertThat(SqlFailures.describe(failure)).isEqualTo("IllegalStateException: refused (SQLSTATE " + state + ")");
         assertThat(SqlFailures.leavesConnectionOpen(failure)).isEqualTo(leavesOpen);
+    }
+
+    @Test
+    void dataSourcesOwnExceptionIsNotBlamedOnPostgres() {
+        SQLException own = SqlFailures.ofDataSource(new IllegalStateException("no transaction; password=secret"));
+        SQLException wrapping = SqlFailures.ofDataSource(new IllegalStateException(new SQLException("refused")));
+
+        assertThat(SqlFailures.explain(own, "s"))
+                .isInstanceOf(BackendUnavailableException.class)
+                .hasMessageContainingAll("has thrown IllegalStateException: no transaction", "plain pool", "URI")
+                .hasMessageNotContainingAny("PostgreSQL is unavailable", "secret");
+        assertThat(SqlFailures.explain(wrapping, "s")).hasMessageContaining("PostgreSQL is unavailable");
     }
 
     @Test

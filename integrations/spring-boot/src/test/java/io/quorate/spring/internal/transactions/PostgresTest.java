@@ -15,6 +15,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.postgres.PostgresBackend;
 import io.quorate.postgres.PostgresFence;
 import io.quorate.spi.Backend;
+import io.quorate.spring.CurrentLease;
 import io.quorate.spring.Locked;
 import io.quorate.spring.TransactionFence;
 import io.quorate.support.Gate;
@@ -169,6 +170,24 @@ final class PostgresTest {
     void poolThatHidesTheDriverEndsTheStart() {
         assertThatThrownBy(() -> start(List.of(DruidWithWall.class), "wrap-allow=false"))
                 .hasStackTraceContaining("set wrapAllow to true");
+    }
+
+    @Test
+    @Gate
+    void transactionThatHidesTheDriverIsCheckedByTheClient() throws Exception {
+        try (ConfigurableApplicationContext context = start(
+                List.of(DruidWithWall.class, Invoices.class, LockedInvoices.class),
+                "wrap-allow=false",
+                "quorate.uri=" + SERVER.uri())) {
+            LockedInvoices locked = context.getBean(LockedInvoices.class);
+            CurrentLease current = context.getBean(CurrentLease.class);
+
+            locked.write(() -> {});
+
+            assertThatThrownBy(() -> locked.write(() -> current.lock().close()))
+                    .isInstanceOf(OwnershipLostException.class);
+            assertThat(invoices()).isEqualTo("1");
+        }
     }
 
     @Test
