@@ -1,0 +1,88 @@
+package shop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.micronaut.data.connection.jdbc.advice.DelegatingDataSource;
+import io.micronaut.test.extensions.junit5.annotation.MicronautTest;
+import io.micronaut.transaction.TransactionOperations;
+import io.quorate.Quorate;
+import io.quorate.lease.LockLease;
+import io.quorate.postgres.PostgresFence;
+import jakarta.inject.Inject;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Runs on the PostgreSQL that the variables of {@code psql} name, and replaces its table {@code invoices}. */
+@MicronautTest(transactional = false)
+class BillingTest {
+
+    @Inject
+    Billing billing;
+
+    @Inject
+    Invoices invoices;
+
+    @Inject
+    Quorate quorate;
+
+    @Inject
+    DataSource dataSource;
+
+    @Inject
+    TransactionOperations<Connection> transactions;
+
+    @BeforeEach
+    void createTable() throws SQLException {
+        try (Connection connection =
+                        DelegatingDataSource.unwrapDataSource(dataSource).getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("drop table if exists invoices; create table invoices (number int)");
+        }
+    }
+
+    @Test
+    void holderCommits() throws Exception {
+        billing.bill();
+        billing.bill();
+
+        assertEquals(2, countInvoices());
+    }
+
+    @Test
+    void evictedHolderCannotCommit() throws Exception {
+        try (LockLease lease = quorate.lock("invoices").acquire()) {
+            Exception failure = assertThrows(Exception.class, () -> addAndEvictBeforeTheCommit(lease));
+
+            assertTrue(PostgresFence.isRefusal(failure), failure::toString);
+        }
+        assertEquals(0, countInvoices());
+
+        billing.bill();
+        assertEquals(1, countInvoices());
+    }
+
+    private void addAndEvictBeforeTheCommit(LockLease lease) {
+        transactions.executeWrite(status -> {
+            invoices.addNext(lease);
+            return quorate.admin()
+                    .evict(quorate.lock("invoices").view().holder().orElseThrow());
+        });
+    }
+
+    private int countInvoices() throws SQLException {
+        try (Connection connection =
+                        DelegatingDataSource.unwrapDataSource(dataSource).getConnection();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("select count(*) from invoices")) {
+            row.next();
+            return row.getInt(1);
+        }
+    }
+}
