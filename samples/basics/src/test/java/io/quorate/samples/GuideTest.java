@@ -27,7 +27,10 @@ final class GuideTest {
             "samples",
             "integrations",
             "tools",
+            "testing/jakarta-ee",
             "testing/junit/src/test",
+            "testing/micronaut",
+            "testing/quarkus",
             "testing/spring/src/test",
             "testing/system/src/test/java/io/quorate/port");
 
