@@ -14,7 +14,6 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,9 +55,7 @@ class BillingTest {
         try (LockLease lease = quorate.lock("invoices").acquire()) {
             Exception failure = assertThrows(Exception.class, () -> addAndEvictBeforeTheCommit(lease));
 
-            // The transaction manager attaches the database's error to its RollbackException as a suppressed exception.
-            Throwable[] reasons = failure.getCause().getSuppressed();
-            assertTrue(Stream.of(reasons).anyMatch(PostgresFence::isRefusal), failure::toString);
+            assertTrue(PostgresFence.isRefusal(failure), failure::toString);
         }
         assertEquals(0, countInvoices());
 

@@ -55,6 +55,18 @@ final class SqlFailuresTest {
     }
 
     @Test
+    void refusalIsFoundAmongSuppressedExceptions() {
+        Exception rollback = new Exception("could not commit");
+        Exception failure = new IllegalStateException(rollback);
+        rollback.addSuppressed(new Exception(new SQLException("a deadlock", "40P01")));
+        assertThat(PostgresFence.isRefusal(failure)).isFalse();
+
+        rollback.addSuppressed(new Exception(new SQLException("the lease has ended", SqlFailures.LEASE_ENDED)));
+
+        assertThat(PostgresFence.isRefusal(failure)).isTrue();
+    }
+
+    @Test
     void unknownHostIsCalledSo() {
         assertThat(SqlFailures.describe(new SQLException("No connection", new UnknownHostException("db"))))
                 .isEqualTo("No connection: unknown host db");
