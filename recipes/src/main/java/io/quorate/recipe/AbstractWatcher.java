@@ -158,7 +158,7 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
         T state = listeners.state();
         if (state == null) {
             throw new BackendUnavailableException(
-                    this + " has read nothing yet: " + whyNotYet() + "; await the first state at startup", lastFailure);
+                    this + " has read nothing yet (await its first state at startup): " + whyNotYet(), lastFailure);
         }
         return state;
     }

@@ -236,8 +236,8 @@ final class ConfigOperatorTest extends ConfigModel {
         ConfigWatcher<Limits> watcher = watcher().start(client);
         pass(1);
         assertThatThrownBy(watcher::current)
-                .hasMessageContainingAll(
-                        "nothing is published under /config/shop: min", "publish a value", "a default");
+                .hasMessageContainingAll("nothing is published under /config/shop: min", "publish a value", "a default")
+                .hasMessageEndingWith("; publish a value, or give the setting a default");
         assertThat(watcher.rejection()).isEmpty();
 
         long revision = publish(client, limits(2, 1));
