@@ -110,6 +110,9 @@ public interface Backend extends AutoCloseable {
      * Closes every open session, stops the threads of this backend, and waits for them to end. You can call this method
      * more than once and from any thread, even from a callback. If you call it from one of the backend's own event-loop
      * threads, it does not wait for that thread to end.
+     *
+     * <p>On PostgreSQL, this method does not wait for an {@link #open} that is still connecting. That call fails, and
+     * its threads end, when its attempt to connect is over.
      */
     @Override
     void close();
