@@ -72,7 +72,7 @@ final class InstallSqlTest extends SqlTest {
 
     @Test
     void upgradeKeepsRightsOwnerAndTheCallersSettings() {
-        hold("select from quorate.keys, quorate.current_head, quorate.current_sessions," + " quorate.oldest_snapshot");
+        hold("select from quorate.keys, quorate.current_head, quorate.current_sessions, quorate.oldest_snapshot");
         run("begin;" + AS_ADMINISTRATOR + """
                 create role tenant; grant execute on function quorate.protect to tenant;
                 revoke execute on function quorate.delete_key from worker; alter schema quorate owner to tenant;

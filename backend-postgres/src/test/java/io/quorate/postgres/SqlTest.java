@@ -148,7 +148,7 @@ abstract class SqlTest {
     /** Returns statements that run a body before an event, such as "delete on quorate.entries", during this test. */
     static String before(String event, String body) {
         return "create function pg_temp.hook() returns trigger language plpgsql as $$ begin " + body
-                + "; return null; end $$;" + "create trigger hook before " + event
+                + "; return null; end $$;create trigger hook before " + event
                 + " execute function pg_temp.hook();";
     }
 }

@@ -646,7 +646,7 @@ final class QueueTracker {
                 if (!unreadable) {
                     log.warn(
                             "{} holds tickets that this session must not read, so it checks every {}"
-                                    + " whether they have left; " + "give all users of the queue the same rights",
+                                    + " whether they have left; give all users of the queue the same rights",
                             queue,
                             Durations.format(POLL_INTERVAL));
                 }

@@ -158,7 +158,7 @@ public final class RunningTasks {
                 .toList());
         for (Task task : late) {
             log.warn(
-                    "The work under {} did not end within {} of {}; the closing client releases the" + " lease anyway",
+                    "The work under {} did not end within {} of {}; the closing client releases the lease anyway",
                     task.lease,
                     limit,
                     Durations.format(context.operationTimeout()));

@@ -100,7 +100,7 @@ final class Restore {
         confirm(
                 "size",
                 unfit.get(),
-                " entries are left out because their keys or values are too large for the target," + " such as "
+                " entries are left out because their keys or values are too large for the target, such as "
                         + example.get());
         confirm(
                 "names",
